@@ -46,7 +46,6 @@ impl Chain {
     }
 
     /// Verifies signatures, and each valid one only once.
-    #[doc(hidden)]
     pub fn verify_once(&self) -> impl Fn(&[u8], &[u8], &[u8]) -> bool {
         |key, message, signature| self.keys.verify_once(key, message, signature)
     }

@@ -24,7 +24,6 @@ pub(crate) const VISIBLE_EVIDENCE_TEXTS: Feature = Feature::since(2);
 // Edition 3.
 
 /// A lottery can name a contact.
-#[doc(hidden)]
 pub const LOTTERY_CONTACTS: Feature = Feature::since(3);
 /// The state of a new lottery records the edition, which the lottery then keeps.
 pub(crate) const RECORDED_LOTTERY_EDITION: Feature = Feature::since(3);

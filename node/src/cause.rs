@@ -8,7 +8,6 @@ use clap::ValueEnum;
 
 /// Why a node does not work as it should. Of several causes, the operator has to remove the first one first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
-#[doc(hidden)]
 pub enum Cause {
     // Everything else would mislead while the data are only out of sight.
     DiskNotMounted,

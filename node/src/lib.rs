@@ -52,12 +52,10 @@ mod tls;
 mod transparency;
 
 /// For the test that walks through all of them.
-#[doc(hidden)]
 pub use cause::Cause;
 pub use commands::main;
 
 /// The decoders of untrusted bytes, for `cairn-fuzz`.
-#[doc(hidden)]
 pub mod fuzzing {
     pub use crate::config::keys::{cosign as cosign_key, network as network_key};
     pub use crate::config::{Config, Flags};

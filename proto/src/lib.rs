@@ -18,10 +18,8 @@
 pub mod chinese;
 pub mod http;
 pub mod schema;
-#[doc(hidden)]
 pub mod status;
 #[cfg(feature = "grpc")]
-#[doc(hidden)]
 pub mod submission;
 
 /// Package `cairn.v1`.

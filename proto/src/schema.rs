@@ -31,7 +31,6 @@ pub struct Schema {
 
 impl Schema {
     /// The mark that `cairn/v1/labels.toml` gives one of its fields.
-    #[doc(hidden)]
     pub fn mark(&self, field: &Field) -> Option<Mark> {
         let mut marks = MARKS.iter();
         let found = marks.find(|(of, name, _)| (*of, *name) == (self.name, field.name));
@@ -40,7 +39,6 @@ impl Schema {
 }
 
 /// How forms enter and show a field, where its type does not say so.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Mark {
     /// Milliseconds since 1970.

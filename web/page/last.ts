@@ -2,7 +2,7 @@
 //
 // This is the node's proof, which is public, and no part of the receipt. It is verified again whenever it is shown.
 
-import type { Standing } from "../generated/cairn.js";
+import type { ApplicantResult } from "../generated/cairn.js";
 import { Unknown } from "./answer.js";
 import { drop } from "./carried.js";
 import { type Child, h } from "./dom.js";
@@ -17,10 +17,10 @@ const KEPT = "cairn.result";
 type Last = { chain: string; lottery: string; serial: number; number: number; title: string; answer: string };
 
 /** Verifies a node's answer. The time is given for one that was stored. */
-export type Judge = (answer: Uint8Array, nowMs?: number) => Standing;
+export type Judge = (answer: Uint8Array, nowMs?: number) => ApplicantResult;
 
 /** A result from the nodes, or why there is none, with the stored one if it is of this row. */
-export type Outcome = { fresh: Standing } | { failed: Unknown; stored: Standing | undefined } | Absent;
+export type Outcome = { fresh: ApplicantResult } | { failed: Unknown; stored: ApplicantResult | undefined } | Absent;
 
 export function last(): Last | null {
   try {
@@ -31,7 +31,7 @@ export function last(): Last | null {
 }
 
 /** The stored result of this row. */
-export function stored(session: Session, lottery: string, serial: number, judge: Judge): Standing | undefined {
+export function stored(session: Session, lottery: string, serial: number, judge: Judge): ApplicantResult | undefined {
   const kept = last();
   if (kept?.chain !== session.ledger.chainId || kept.lottery !== lottery || kept.serial !== serial) return undefined;
   try {
@@ -74,7 +74,7 @@ function keep(result: Last | null): void {
 }
 
 /** Stands with a stored result. */
-export function earlier({ certificate }: Standing): HTMLElement {
+export function earlier({ certificate }: ApplicantResult): HTMLElement {
   const when = moment(certificate.asOfMs);
   return notice(
     "care",

@@ -3,7 +3,7 @@
 // The link has no secret, so the page shows the result of a number, and not whose it is. Ledger and lottery are the first
 // digits of their ids, because a message is short.
 
-import type { Standing } from "../generated/cairn.js";
+import type { ApplicantResult } from "../generated/cairn.js";
 import { type Answer, Unknown } from "./answer.js";
 import { type Child, h } from "./dom.js";
 import { Spot } from "./kept.js";
@@ -84,6 +84,6 @@ async function result(session: Session, asked: Row | ReturnType<typeof rowOf>, a
   return () => (stored ? old(session, stored, unknown(failed, again)) : unknown(failed, again));
 }
 
-function old(session: Session, standing: Standing, more: Child): Child {
+function old(session: Session, standing: ApplicantResult, more: Child): Child {
   return told({ standing, took: 0, session, beside: () => h("div", { class: "cautions" }, earlier(standing), more) });
 }

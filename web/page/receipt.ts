@@ -1,7 +1,7 @@
 // "Did I win?": reads and verifies a receipt in the browser. Only the lottery and the number are
 // sent to a node.
 
-import { Receipt, type Standing } from "../generated/cairn.js";
+import { Receipt, type ApplicantResult } from "../generated/cairn.js";
 import { Unknown, fault } from "./answer.js";
 import { camera } from "./camera.js";
 import { carried, carry, drop } from "./carried.js";
@@ -212,7 +212,7 @@ async function judge(place: Place, given: Blob, again: () => void): Promise<Word
 }
 
 /** Keeps the receipt if a counter will need it, and then says so below the result. */
-function carrying(text: string, receipt: Receipt, standing: Standing, result: Words): Words {
+function carrying(text: string, receipt: Receipt, standing: ApplicantResult, result: Words): Words {
   if (!receipt.hasSecret || !mayRedeem(standing) || !carry(text)) {
     drop();
     return result;
@@ -240,7 +240,7 @@ function carrying(text: string, receipt: Receipt, standing: Standing, result: Wo
  * The result by the proof in the receipt's file; undefined where the receipt does not fit its row. Null: it proves
  * nothing, which may be due to new members, whom only a node names.
  */
-function enclosed(session: Session, receipt: Receipt, proof: string): Standing | undefined | null {
+function enclosed(session: Session, receipt: Receipt, proof: string): ApplicantResult | undefined | null {
   try {
     return session.ledger.standingThen(receipt, proof, Date.now());
   } catch {

@@ -1,6 +1,6 @@
 // Shows an applicant's result, and the redemption code of a winner.
 
-import { type ChoiceHistory, type Lottery, type Standing, askApplicant } from "../generated/cairn.js";
+import { type ChoiceHistory, type Lottery, type ApplicantResult, askApplicant } from "../generated/cairn.js";
 import { type Answer, Unknown } from "./answer.js";
 import { type Holding, counter, whereToGo } from "./counter.js";
 import { type Child, fill, h } from "./dom.js";
@@ -100,7 +100,7 @@ export function absent({ list }: Absent): HTMLElement {
 }
 
 type Told = {
-  standing: Standing;
+  standing: ApplicantResult;
   /** How long the check took, in milliseconds. */
   took: number;
   /** Where to ask for more about the lottery. */
@@ -111,7 +111,7 @@ type Told = {
 };
 
 /** Also if that is unknown: the device's clock may be wrong about a period that has ended since. */
-export function mayRedeem({ prize }: Standing): boolean {
+export function mayRedeem({ prize }: ApplicantResult): boolean {
   return prize === "redeemable" || prize === "unknown";
 }
 
@@ -186,7 +186,7 @@ export function told({ standing, took, session, beside, receipt }: Told): Child 
 }
 
 /** What a family looks for first: which lottery, which number, the result, and when it chooses. */
-function card(standing: Standing): HTMLElement {
+function card(standing: ApplicantResult): HTMLElement {
   const { position, history, preparation, certificate } = standing;
   const said = words(standing);
   // The position stays in the proof when the prize is lost.
@@ -221,7 +221,7 @@ export function written(): HTMLElement {
 }
 
 /** What happens next, and whom to ask. The result itself does not wait for this. */
-function next(standing: Standing, session: Session | null): HTMLElement {
+function next(standing: ApplicantResult, session: Session | null): HTMLElement {
   const place = h("section", { class: "next" });
   const shops = session && standing.prize === "redeemable" && whereToGo(session);
   const show = (state: Lottery | undefined) =>
@@ -239,7 +239,7 @@ function next(standing: Standing, session: Session | null): HTMLElement {
   return place;
 }
 
-function follows(standing: Standing, state: Lottery | undefined): string {
+function follows(standing: ApplicantResult, state: Lottery | undefined): string {
   const { preparation, choice, position, history } = standing;
   if (preparation.isTest) return t("请等待正式摇号。", "Wait for the real draw.");
   switch (standing.prize) {
@@ -322,7 +322,7 @@ function flat({ unit, firstUnit, replacements, isComplete }: ChoiceHistory, isOw
 }
 
 /** What a winner does with the prize, or did. */
-function prize({ prize, prizeMs = 0 }: Standing): Child {
+function prize({ prize, prizeMs = 0 }: ApplicantResult): Child {
   const at = h("strong", null, moment(prizeMs));
   switch (prize) {
     case "uncertified":

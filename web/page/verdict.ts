@@ -3,7 +3,7 @@
 // Before the notary certifies the lottery, no result is final, whether somebody was drawn or not. The page says "you" only
 // if a receipt has opened the row: anybody can look up any number.
 
-import type { Standing } from "../generated/cairn.js";
+import type { ApplicantResult } from "../generated/cairn.js";
 import type { Shape } from "./shapes.js";
 import { verdict } from "./terms.js";
 import { TEST, forTest } from "./way.js";
@@ -13,12 +13,12 @@ type Verdict = { shape: Shape; colour: string; word: string; sentence: string };
 
 const COLOURS: { [shape in Shape]?: string } = { yes: "green", wait: "amber", care: "amber", no: "red" };
 
-export function words(standing: Standing): Verdict {
+export function words(standing: ApplicantResult): Verdict {
   const [shape, word, sentence] = said(standing);
   return { shape, colour: COLOURS[shape] ?? "plain", word, sentence };
 }
 
-function said(standing: Standing): [Shape, string, string] {
+function said(standing: ApplicantResult): [Shape, string, string] {
   const { rank = 0, place = 0, winners, opened } = standing;
   const [zh, en] = opened ? ["您", "You"] : ["这个编号", "This number"];
   const since = moment(standing.removedAtMs ?? standing.history.renunciation?.atMs ?? 0);
@@ -95,7 +95,7 @@ function said(standing: Standing): [Shape, string, string] {
 }
 
 /** The reasons that the proof leaves possible. */
-function whyVacated({ hasRedemption, history }: Standing): string {
+function whyVacated({ hasRedemption, history }: ApplicantResult): string {
   if (!history.isComplete)
     return t("没有按时领取、记录为已放弃，或资格已取消。", "It was not used in time, recorded as given up, or taken after an objection.");
   return hasRedemption

@@ -1,6 +1,6 @@
 // What came before a draw, its rounds, and one applicant's way through them, in words.
 
-import type { ChoiceHistory, Lottery, Preparation, Source, Standing, Tier } from "../generated/cairn.js";
+import type { ChoiceHistory, Lottery, Preparation, Source, ApplicantResult, Tier } from "../generated/cairn.js";
 import { term } from "./terms.js";
 import { count, duration, moment, t, titled } from "./words.js";
 
@@ -69,7 +69,7 @@ export function digits({ digits, callers }: Preparation): [string, string] {
 }
 
 /** How an applicant came to a result. */
-export function way({ preparation, rounds, choice, position, history, certificate }: Standing): Step[] {
+export function way({ preparation, rounds, choice, position, history, certificate }: ApplicantResult): Step[] {
   const all = corrections(preparation);
   const add = (name: string, more: string, state: Step["state"] = "done") => all.push({ name, more, state });
   const until = publicUntil(preparation);

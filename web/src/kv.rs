@@ -2,7 +2,7 @@
 
 use cairn_ledger::apps::kv::{self, Put};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::verify::facts::{ValueStanding, not_shown};
+use cairn_ledger::verify::facts::{ValueStatus, not_shown};
 use cairn_ledger::verify::{self, VerifiedName, Version};
 use cairn_proto::v1;
 use prost::Message as _;
@@ -117,7 +117,7 @@ impl Latest {
     /// The key of the standing of the value at this leaf, if only its name was asked for.
     pub fn standing(&self, leaf: f64) -> Option<String> {
         let latest = self.versions.first().map(|latest| &latest.state);
-        let standing = ValueStanding::of(v1::EntryKind::NamedValue, leaf as u64, latest)?;
+        let standing = ValueStatus::of(v1::EntryKind::NamedValue, leaf as u64, latest)?;
         Some(standing.key().to_owned())
     }
 

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use cairn_ledger::encoding::canonical;
-use cairn_ledger::verify::facts::{ValueStanding, not_shown};
+use cairn_ledger::verify::facts::{ValueStatus, not_shown};
 use cairn_ledger::verify::{self, VerifiedEntry};
 use cairn_proto::v1::{self, SignaturePurpose};
 use prost::Message as _;
@@ -134,7 +134,7 @@ impl Entry {
         let signers = std::iter::once(&envelope.author).chain(approvals.map(|(key, _)| key));
         let has_body = body.len() as u64 == envelope.body_len;
         let limits = not_shown::of_receipt(envelope.kind(), has_body).into_iter();
-        let standing = ValueStanding::of(envelope.kind(), entry.leaf_index, None);
+        let standing = ValueStatus::of(envelope.kind(), entry.leaf_index, None);
         Entry {
             leaf: entry.leaf_index as f64,
             id: entry.id.to_string(),

@@ -15,7 +15,7 @@ use crate::kv::Named;
 use crate::ledger::Ledger;
 use crate::log::Entry;
 use crate::lottery::Lottery;
-use crate::standing::Standing;
+use crate::standing::ApplicantResult;
 use crate::text::{escape, hash};
 use crate::value::Value;
 
@@ -48,7 +48,7 @@ impl ProofFile {
     }
 
     /// The result of the applicant whom it is about.
-    pub fn standing(&self, now_ms: f64) -> Result<Option<Standing>, JsError> {
+    pub fn standing(&self, now_ms: f64) -> Result<Option<ApplicantResult>, JsError> {
         let proof = self.file.applicant.clone();
         let standing = proof.map(|proof| self.ledger.applicant(proof, None, now_ms));
         Ok(standing.transpose()?.flatten())

@@ -116,7 +116,7 @@ impl Receipt {
 /// An applicant's result.
 #[wasm_bindgen(getter_with_clone)]
 #[derive(Debug, Clone)]
-pub struct Standing {
+pub struct ApplicantResult {
     /// The key of the verdict, such as "won" or "not-drawn-yet".
     #[wasm_bindgen(readonly)]
     pub verdict: String,
@@ -236,7 +236,7 @@ impl Ledger {
         receipt: &Receipt,
         response: &[u8],
         now_ms: Option<f64>,
-    ) -> Result<Option<Standing>, JsError> {
+    ) -> Result<Option<ApplicantResult>, JsError> {
         let response = v1::GetApplicantProofResponse::decode(response).map_err(Rejected::new)?;
         let proof = response.proof.unwrap_or_default();
         Ok(self.applicant(proof, Some(receipt), now_ms.unwrap_or(AS_PROVEN))?)
@@ -249,7 +249,7 @@ impl Ledger {
         receipt: &Receipt,
         proof: &str,
         now_ms: f64,
-    ) -> Result<Option<Standing>, JsError> {
+    ) -> Result<Option<ApplicantResult>, JsError> {
         let bytes = hex::decode(proof).map_err(Rejected::new)?;
         let proof = canonical::decode(&bytes).map_err(Rejected::new)?;
         Ok(self.applicant(proof, Some(receipt), now_ms)?)
@@ -263,7 +263,7 @@ impl Ledger {
         serial: u32,
         response: &[u8],
         now_ms: Option<f64>,
-    ) -> Result<Standing, JsError> {
+    ) -> Result<ApplicantResult, JsError> {
         let response = v1::GetApplicantProofResponse::decode(response).map_err(Rejected::new)?;
         let proof = response.proof.unwrap_or_default();
         if hash("the lottery's id", lottery)?.0[..] != proof.lottery_id
@@ -282,7 +282,7 @@ impl Ledger {
         mut proof: v1::ApplicantProof,
         receipt: Option<&Receipt>,
         now_ms: f64,
-    ) -> Result<Option<Standing>, Rejected> {
+    ) -> Result<Option<ApplicantResult>, Rejected> {
         if let Some(receipt) = receipt {
             if receipt.chain_id != self.chain.id {
                 let (theirs, ours) = (receipt.chain_id, self.chain.id);
@@ -315,12 +315,12 @@ impl Ledger {
         let facts = ApplicantFacts::of(&self.chain, &proof, &checked);
         let prize = PrizeFacts::of(&checked, &checkpoint, now_ms as u64);
         let opened = opening.is_some();
-        let standing = Standing::of(&proof, &checked, &checkpoint, &facts, prize, opened);
+        let standing = ApplicantResult::of(&proof, &checked, &checkpoint, &facts, prize, opened);
         Ok(Some(standing))
     }
 }
 
-impl Standing {
+impl ApplicantResult {
     fn of(
         proof: &v1::ApplicantProof,
         checked: &Checked,
@@ -328,7 +328,7 @@ impl Standing {
         facts: &ApplicantFacts,
         prize: Option<PrizeFacts>,
         opened: bool,
-    ) -> Standing {
+    ) -> ApplicantResult {
         let lottery = &checked.lottery;
         let rules = lottery.rules.clone().unwrap_or_default();
         let result = lottery.results.get(facts.tier as usize);
@@ -340,7 +340,7 @@ impl Standing {
         };
         let prize_ms = prize.and_then(|prize| prize.until_ms().or(prize.redeemed_at_ms()));
         let journey = Journey::of(checked);
-        Standing {
+        ApplicantResult {
             verdict: facts.verdict.key().to_owned(),
             is_last_attempt: facts.verdict == Verdict::Annulled { is_last: true },
             removed_at_ms: removed_at_ms.map(|at| at as f64),

@@ -77,7 +77,7 @@ impl Instead {
         !matches!(self, Instead::Lost(_)) && matches!(rule, IdentityRule::Text | IdentityRule::Name)
     }
 
-    pub fn told(self) -> Bilingual {
+    pub fn describe(self) -> Bilingual {
         let flaw = match self {
             Instead::Header => return HEADER.into(),
             Instead::Title => return TITLE.into(),
@@ -101,7 +101,7 @@ impl Instead {
 }
 
 fn check(cell: Cell<'_>) -> Result<(), Bilingual> {
-    let instead = || Instead::of(cell).map(Instead::told);
+    let instead = || Instead::of(cell).map(Instead::describe);
     let what = spreadsheet::corruption(cell.text).map(Bilingual::from);
     what.or_else(instead).map_or(Ok(()), Err)
 }
@@ -110,7 +110,7 @@ fn check(cell: Cell<'_>) -> Result<(), Bilingual> {
 pub fn identity<'a>(cell: Cell<'a>, rule: IdentityRule) -> Result<Cow<'a, str>, Bilingual> {
     match spelled(cell, rule)? {
         (identity, None) => Ok(identity),
-        (_, Some(instead)) => Err(instead.told()),
+        (_, Some(instead)) => Err(instead.describe()),
     }
 }
 
@@ -125,7 +125,7 @@ pub fn spelled<'a>(
     }
     match (rule.spell(cell.text), Instead::of(cell)) {
         (Ok(identity), instead) => Ok((identity, instead)),
-        (Err(_), Some(instead)) => Err(instead.told()),
+        (Err(_), Some(instead)) => Err(instead.describe()),
         (Err(_), None) if spreadsheet::looks_rounded(cell.text) => Err(spreadsheet::ROUNDED.into()),
         (Err(error), None) => Err(identity_problem::describe(&error, cell.text)),
     }

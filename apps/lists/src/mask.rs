@@ -124,7 +124,6 @@ fn compact_number(text: &str) -> Option<String> {
 
 /// Masks a value. A number keeps some characters at its ends, and any other text its first and last one at
 /// most.
-#[doc(hidden)]
 pub fn mask(value: &str) -> String {
     let value = plain(value);
     if let Some(number) = compact_number(&value) {

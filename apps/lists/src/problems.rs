@@ -60,16 +60,15 @@ impl Problems {
     /// Adds a problem with `line`, which is told in English only. Lines can be added in any order.
     pub fn add(&mut self, line: u64, what: impl Display) {
         let what = what.to_string();
-        self.tell(line, || Bilingual::new(what.clone(), what));
+        self.add_bilingual(line, || Bilingual::new(what.clone(), what));
     }
 
     /// Adds a problem with `line`: what is wrong, and behind a semicolon what to do.
-    #[doc(alias = "add_bilingual")]
-    pub fn tell(&mut self, line: u64, what: impl FnOnce() -> Bilingual) {
+    pub fn add_bilingual(&mut self, line: u64, what: impl FnOnce() -> Bilingual) {
         self.note(line, what(), false);
     }
 
-    /// Like [`Problems::tell`]. A line that `loses_rows` is shown before the others.
+    /// Like [`Problems::add_bilingual`]. A line that `loses_rows` is shown before the others.
     pub fn note(&mut self, line: u64, what: Bilingual, loses_rows: bool) {
         self.count += 1;
         let words = words_of(&what.en);
@@ -142,7 +141,6 @@ impl Problems {
     }
 
     /// The lines that are shown and can be confirmed.
-    #[doc(hidden)]
     pub fn doubtful(&self) -> Vec<u64> {
         let lines = self.causes.iter().find_map(|cause| match cause {
             Cause::Doubtful(lines) => Some(lines.clone()),
@@ -168,13 +166,11 @@ impl Problems {
     }
 
     /// The first invalid lines, in ascending order, in both languages.
-    #[doc(alias = "messages")]
-    pub fn told(&self) -> &[(u64, Bilingual)] {
+    pub fn messages(&self) -> &[(u64, Bilingual)] {
         &self.shown
     }
 
-    /// The lines of [`Problems::told`], those first in which rows would be lost.
-    #[doc(hidden)]
+    /// The lines of [`Problems::messages`], those first in which rows would be lost.
     pub fn gravest_first(&self) -> Vec<&(u64, Bilingual)> {
         let mut all = Vec::from_iter(self.shown.iter().zip(&self.shown_kinds));
         all.sort_by_key(|(_, kind)| !self.kinds[**kind].loses_rows);

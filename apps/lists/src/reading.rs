@@ -178,7 +178,6 @@ impl Reading {
     }
 
     /// These lines are read as they stand, beside those that were confirmed before.
-    #[doc(hidden)]
     #[must_use]
     pub fn confirming(mut self, lines: impl IntoIterator<Item = u64>) -> Reading {
         self.confirmed.extend(lines);

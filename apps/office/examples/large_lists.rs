@@ -105,7 +105,7 @@ fn read(path: &Path) -> std::result::Result<String, TableError> {
     let table = Table::read(&path.into())?.headed(&names.wanted());
     let (key, mut problems) = (TagKey::new(&[1; 32], &Hash([2; 32])), Problems::default());
     let cohort = Cohort::read(&table, &names, &rules, &key, &mut problems)?;
-    cohort.note_doubts(rules.identity, 0, &[], &mut problems);
+    cohort.report_suspicious_rows(rules.identity, 0, &[], &mut problems);
     Ok(format!(
         "{} people, {} bad lines",
         cohort.len(),

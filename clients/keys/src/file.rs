@@ -81,7 +81,6 @@ pub fn open(path: &Path) -> Result<KeyFile, ReadError> {
 }
 
 /// What to add to the message of an error of [`open`].
-#[doc(hidden)]
 pub fn advice(error: &io::Error) -> String {
     match cfg!(unix) && error.kind() == io::ErrorKind::PermissionDenied {
         true => format!("; run this as the key's user; {AS_SECRET}"),

@@ -25,7 +25,6 @@ use std::str::FromStr;
 
 use zeroize::Zeroizing;
 
-#[doc(hidden)]
 pub use file::advice;
 pub use file::{KeyFile, ReadError, Unfit, create, create_locked, create_token, open, read};
 pub use locked::Locked;

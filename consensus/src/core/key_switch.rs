@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use cairn_ledger::data::policy;
-use cairn_ledger::governance::epochs::{Epochs, NodeKeys, Standing};
+use cairn_ledger::governance::epochs::{Epochs, MembershipStatus, NodeKeys};
 use cairn_proto::v1;
 use futures::future::join_all;
 use tokio::time::Instant;
@@ -32,8 +32,10 @@ impl Core {
     /// exactly these in place of its own. Otherwise this waits until enough members have the change's certificate.
     pub async fn may_switch_keys(&self, next: &NodeKeys) -> bool {
         let is_listed = || {
-            matches!(self.standing(), Standing::KeysReplaced { .. })
-                && next.raft_id == self.shared.me
+            matches!(
+                self.membership_status(),
+                MembershipStatus::KeysReplaced { .. }
+            ) && next.raft_id == self.shared.me
                 && next.is_in(self.epochs().borrow().newest())
         };
         if is_listed() {

@@ -37,7 +37,7 @@ use cairn_ledger::data::admission::Admitted;
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::data::records::{self, EntryOutcome};
 use cairn_ledger::data::state::StateError;
-use cairn_ledger::governance::epochs::{Epochs, Standing};
+use cairn_ledger::governance::epochs::{Epochs, MembershipStatus};
 use cairn_ledger::governance::members;
 use cairn_ledger::governance::upgrade::RulesSchedule;
 use cairn_ledger::hash::Hash;
@@ -269,8 +269,10 @@ impl Core {
     }
 
     /// Whether the certified members include this node with its keys.
-    pub fn standing(&self) -> Standing {
-        self.epochs().borrow().standing(&self.shared.node_keys)
+    pub fn membership_status(&self) -> MembershipStatus {
+        self.epochs()
+            .borrow()
+            .membership_status(&self.shared.node_keys)
     }
 
     /// Whether the others may still need this node's vote, although it is no member any more.
@@ -283,7 +285,7 @@ impl Core {
     /// Accepts the membership changes with which another member explains why it no longer connects
     /// to this node. They are verified, so a false claim has no effect.
     pub fn accept_notice(&self, changes: &[v1::EpochChange]) {
-        if self.shared.cosigner.learn(changes).is_ok() && self.standing().has_ended() {
+        if self.shared.cosigner.learn(changes).is_ok() && self.membership_status().has_ended() {
             self.shared.released.store(true, Ordering::Relaxed);
         }
     }

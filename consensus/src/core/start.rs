@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64};
 use std::sync::{Arc, Mutex};
 
 use cairn_ledger::chain::Chain;
-use cairn_ledger::governance::epochs::{Epochs, Standing};
+use cairn_ledger::governance::epochs::{Epochs, MembershipStatus};
 use cairn_ledger::governance::members;
 use cairn_storage::{Durability, LogError, LogStore, SignGuard, Slot, StateStore, StoreError};
 use futures::future::BoxFuture;
@@ -418,19 +418,25 @@ fn check_member(
     // A change that is recorded may wait for its certificate.
     let recorded = members::newest(&*ledger.state.store)?.unwrap_or_default();
     let voters = ledger.applier.position().membership;
-    match epochs.standing(&node) {
-        Standing::Member => Ok(()),
+    match epochs.membership_status(&node) {
+        MembershipStatus::Member => Ok(()),
         // The others may need its vote to take it out of Raft's configuration.
-        Standing::Removed { .. } if voters.voter_ids().any(|id| id == raft_id) => Ok(()),
-        Standing::Removed { height } => Err(StartError::Removed { raft_id, height }),
+        MembershipStatus::Removed { .. } if voters.voter_ids().any(|id| id == raft_id) => Ok(()),
+        MembershipStatus::Removed { height } => Err(StartError::Removed { raft_id, height }),
         // The others may need its old keys to get the certificate of the change (`key_switch`).
-        Standing::KeysReplaced { .. } if mode == StartMode::Joining => Ok(()),
-        Standing::KeysReplaced { height } => Err(StartError::KeysReplaced { raft_id, height }),
-        Standing::NotListed if mode == StartMode::Joining || node.is_in(&recorded) => Ok(()),
+        MembershipStatus::KeysReplaced { .. } if mode == StartMode::Joining => Ok(()),
+        MembershipStatus::KeysReplaced { height } => {
+            Err(StartError::KeysReplaced { raft_id, height })
+        }
+        MembershipStatus::NotListed if mode == StartMode::Joining || node.is_in(&recorded) => {
+            Ok(())
+        }
         // It learns the present members from the others.
-        Standing::NotListed if ledger.cosigner.guard_state() == GuardState::Recovering => Ok(()),
-        Standing::NotListed if epochs.has(raft_id) => Err(StartError::WrongKey { raft_id }),
-        Standing::NotListed => Err(StartError::NotAMember { raft_id }),
+        MembershipStatus::NotListed if ledger.cosigner.guard_state() == GuardState::Recovering => {
+            Ok(())
+        }
+        MembershipStatus::NotListed if epochs.has(raft_id) => Err(StartError::WrongKey { raft_id }),
+        MembershipStatus::NotListed => Err(StartError::NotAMember { raft_id }),
     }
 }
 

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use cairn_ledger::encoding::canonical;
-use cairn_ledger::verify::facts::{Listing, ValueStanding};
+use cairn_ledger::verify::facts::{Listing, ValueStatus};
 use cairn_ledger::verify::{Content, VerifiedName, Version};
 use cairn_proto::v1;
 use serde_json::{Value, json};
@@ -76,12 +76,12 @@ pub fn listing(listing: &Listing) -> Value {
 }
 
 /// What an entry with a value under a name means. `body` is empty if it is not known.
-pub fn of_entry(standing: ValueStanding, body: &Bytes) -> Value {
+pub fn of_entry(standing: ValueStatus, body: &Bytes) -> Value {
     let standing = json!({
         "standing": standing.key(),
         "remark": standing.to_string(),
         "latest_version": match standing {
-            ValueStanding::Replaced(version) => Some(version),
+            ValueStatus::Replaced(version) => Some(version),
             _ => None,
         },
     });

@@ -22,7 +22,6 @@
 pub mod code;
 pub mod duration;
 pub mod gate_policy;
-#[doc(hidden)]
 pub mod kv;
 pub mod lottery;
 pub mod lottery_rules;

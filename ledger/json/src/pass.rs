@@ -141,7 +141,6 @@ pub fn trust_file(
 }
 
 /// An export of a file that lasts so many days.
-#[doc(hidden)]
 pub fn export_for(days: u64) -> Result<Source, PassError> {
     let most = MAX_LIFETIME_MS / DAY_MS;
     if !(1..=most).contains(&days) {
@@ -159,7 +158,6 @@ pub fn gate(pinned: &Hash, trust: &[u8], policy: Map<String, Value>) -> Result<G
 }
 
 /// Verifies a trust file of the ledger `pinned`.
-#[doc(hidden)]
 pub fn read_trust(pinned: &Hash, trust: &[u8]) -> Result<Trust, PassError> {
     let trust = Trust::read(trust).map_err(|error| invalid(format!("the trust file: {error}")))?;
     let found = trust.own().chain().id;
@@ -216,7 +214,6 @@ impl Judged<'_> {
     }
 
     /// The same verdict about this scanned text, whose message names a fault of the scanner's settings.
-    #[doc(hidden)]
     #[must_use]
     pub fn about(mut self, text: &str) -> Self {
         if self.reason.is_some() && self.proven.is_none() && has_other_layout(text) {

@@ -12,7 +12,7 @@ use cairn_ledger::chain::Chain;
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify::facts::{
-    self, CodeFacts, NotShown, PrizeFacts, ReadingTime, ValueStanding, not_shown,
+    self, CodeFacts, NotShown, PrizeFacts, ReadingTime, ValueStatus, not_shown,
 };
 use cairn_ledger::verify::{
     self, ProofFileError, VerifiedEntry, VerifiedName, VerifiedValue, VerifyError,
@@ -176,7 +176,7 @@ fn content(entry: &VerifiedEntry, body: &Bytes) -> Value {
         "body": kind.and_then(|kind| write::message((kind.body)(), body)),
         "certificate": certificate(&entry.checkpoint),
     });
-    if let Some(standing) = ValueStanding::of(entry.envelope.kind(), entry.leaf_index, None) {
+    if let Some(standing) = ValueStatus::of(entry.envelope.kind(), entry.leaf_index, None) {
         shown[kv::KEY] = kv::of_entry(standing, body);
     }
     shown
@@ -234,11 +234,6 @@ pub fn map_facts(chain: &Chain, value: &VerifiedValue, now_ms: u64) -> Value {
 }
 
 /// A verified value of the map as it is stored, or its absence.
-#[deprecated(note = "use `map_value_at`: a stored status may have lapsed or expired")]
-pub fn map_value(value: &VerifiedValue) -> Value {
-    stored(value)
-}
-
 fn stored(value: &VerifiedValue) -> Value {
     let found = value.value.as_ref();
     json!({
@@ -273,16 +268,6 @@ pub fn applicant_at(
     shown["result"] = lottery::result(checked, &facts, prize);
     let limits = limits(&not_shown::of_applicant(&facts, is_opened));
     joined(joined(shown, lottery::facts(&facts.lottery)), limits)
-}
-
-/// An applicant's verified verdict.
-#[deprecated(note = "use `applicant_at`, which also has voided attempts and replaced units")]
-pub fn applicant(
-    proof: &v1::ApplicantProof,
-    checked: &Checked,
-    checkpoint: &CertifiedCheckpoint,
-) -> Value {
-    row(proof, checked, checkpoint)
 }
 
 fn row(proof: &v1::ApplicantProof, checked: &Checked, checkpoint: &CertifiedCheckpoint) -> Value {

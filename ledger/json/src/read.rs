@@ -294,7 +294,6 @@ pub fn body(kind: &kinds::Kind, fields: Map<String, Value>) -> Result<Vec<u8>, S
 }
 
 /// The field for which [`body`] rejects these fields, if a single one is at fault.
-#[doc(hidden)]
 pub fn invalid_field(kind: &kinds::Kind, fields: &Map<String, Value>) -> Option<&'static Field> {
     let schema = (kind.body)();
     schema.fields.iter().find(|field| {

@@ -26,7 +26,6 @@ pub enum Unshown {
 
 /// A signed entry for those who are asked to sign it: its fields, and under `public_fields` the names of
 /// those in its body that everybody can read once it is recorded.
-#[doc(hidden)]
 pub fn draft(bytes: &[u8]) -> Option<Value> {
     let mut shown = message(v1::SignedEntry::schema(), bytes)?;
     let entry: v1::SignedEntry = canonical::decode(bytes).ok()?;

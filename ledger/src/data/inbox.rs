@@ -23,7 +23,6 @@ pub const MAX_DELEGATION_MS: u64 = 30 * DAY_MS;
 pub const CLOCK_TOLERANCE_MS: u64 = 300_000;
 
 /// The response header in which a member's node gives its number, on all methods that replicas lack.
-#[doc(hidden)]
 pub const MEMBER_HEADER: &str = "cairn-member";
 
 const DAY_MS: u64 = 86_400_000;

@@ -12,7 +12,6 @@
 pub mod address;
 pub mod admission;
 pub mod checkpoint;
-#[doc(hidden)]
 pub mod disclosure;
 pub mod header;
 pub mod inbox;

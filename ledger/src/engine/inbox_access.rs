@@ -110,7 +110,6 @@ pub fn caller(
 }
 
 /// The author who has signed a query for every node, or for that of `member`.
-#[doc(hidden)]
 pub fn caller_at(
     chain_id: &Hash,
     state: &dyn StateRead,

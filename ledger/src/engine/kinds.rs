@@ -14,7 +14,6 @@ use crate::governance::{authors, members, upgrade};
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rejection::{Decided, split_outcome};
 use crate::runtime::rule::AuthenticatedEntry;
-#[doc(hidden)]
 pub use crate::runtime::rule::Explainer;
 pub use crate::runtime::rule::Kind;
 
@@ -57,7 +56,6 @@ pub fn chosen_visibility(kind: EntryKind, public: Option<bool>) -> Visibility {
 /// The function that finds the details of a rejection for `reason`, if the rule of `kind` leaves
 /// them out because they are expensive. The lookup is cheap. Anybody can submit a rejected entry
 /// again, so the caller must limit how often the function runs.
-#[doc(hidden)]
 pub fn explainer(kind: EntryKind, reason: RejectReason) -> Option<Explainer> {
     let (reasons, explainer) = of(kind)?.explainer?;
     reasons.contains(&reason).then_some(explainer)

@@ -9,7 +9,6 @@
 pub mod apply;
 pub mod genesis;
 pub mod inbox_access;
-#[doc(hidden)]
 pub mod index;
 pub mod kinds;
 pub mod own_values;

@@ -4,7 +4,6 @@
 //! for another purpose. Valid keys are defined in `ed25519`, well-formed entries in `admission`,
 //! and rules in `apply`.
 
-#[doc(alias("idempotent"))]
 pub mod again;
 mod signer;
 

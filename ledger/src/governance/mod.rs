@@ -8,5 +8,4 @@
 pub mod authors;
 pub mod epochs;
 pub mod members;
-#[doc(alias("edition", "rules version"))]
 pub mod upgrade;

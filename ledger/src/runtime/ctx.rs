@@ -27,7 +27,6 @@ pub struct Caches<'a> {
 }
 
 /// Owns the caches that only rules use, so that a node need not know which there are.
-#[doc(hidden)]
 #[derive(Debug)]
 pub struct RuleCaches {
     rosters: RosterTagCache,

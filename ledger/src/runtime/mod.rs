@@ -8,7 +8,6 @@
 //! - `idempotency`: keys under which an entry is recorded at most once.
 //! - `roster_tags`: finds duplicates in rosters. Only lotteries use it, but `ctx` holds its cache.
 
-#[doc(alias("quota"))]
 pub mod allowance;
 pub(crate) mod ctx;
 pub mod idempotency;

@@ -70,7 +70,6 @@ pub(crate) type Reads = fn(&[u8], &Bytes) -> Vec<Hash>;
 
 /// Finds the details of a rejection from a state and the entry's body. Returns an empty text if the
 /// state shows none. It may read a million records, so blocks never call it.
-#[doc(hidden)]
 pub type Explainer = fn(&dyn StateRead, &[u8]) -> Result<String, StateError>;
 
 /// Decides about an entry, and changes the state if it is accepted.
@@ -83,7 +82,6 @@ impl Kind {
     }
 
     /// Who can read each field of a body with this visibility.
-    #[doc(hidden)]
     pub fn disclosure(&self, visibility: Visibility) -> Disclosure {
         Disclosure::of(self.kind, (self.body)(), visibility)
     }

@@ -145,7 +145,6 @@ impl Cursor {
 
 /// The outcome of an entry in `block`, which is the only proof of a rejection. `later` are the headers of the
 /// following blocks, up to that of `checkpoint`. `None`: the block does not have the entry.
-#[doc(hidden)]
 pub fn outcome(
     id: &Hash,
     block: &v1::Block,

@@ -64,13 +64,11 @@ pub struct Version {
     /// Its value, or why the proof lacks it.
     pub content: Content,
     /// The name in its body. Empty unless the value is present.
-    #[doc(hidden)]
     pub name: String,
 }
 
 impl Version {
     /// What decides a write after it.
-    #[doc(hidden)]
     pub fn as_latest(&self) -> Latest<'_> {
         Latest {
             version: self.state.version,

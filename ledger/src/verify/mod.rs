@@ -29,7 +29,6 @@ pub mod rollback;
 mod steps;
 
 pub use kv::{Content, VerifiedName, Version, kv};
-#[doc(hidden)]
 pub use kv::{latest_values, own_kv};
 pub use steps::{Step, steps};
 

@@ -8,7 +8,7 @@
 use std::time::Duration;
 
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::governance::epochs::Standing;
+use cairn_ledger::governance::epochs::MembershipStatus;
 use tonic::codegen::http::HeaderMap;
 use tonic::{Code, Request, Status};
 
@@ -62,7 +62,9 @@ pub fn check_current<T>(
     checkpoint: &CertifiedCheckpoint,
     request: &Request<T>,
 ) -> Result<(), Status> {
-    if let Some(Standing::Removed { height }) = backend.core().map(|core| core.standing()) {
+    if let Some(MembershipStatus::Removed { height }) =
+        backend.core().map(|core| core.membership_status())
+    {
         let message = format!(
             "the members removed this node in block {height}, so it does not know the current state; use another node"
         );

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use cairn_consensus::{Core, Lag};
-use cairn_ledger::governance::epochs::Standing;
+use cairn_ledger::governance::epochs::MembershipStatus;
 use tokio_util::sync::CancellationToken;
 use tonic_health::ServingStatus;
 use tonic_health::pb::health_server::{Health, HealthServer};
@@ -30,13 +30,13 @@ fn of_member(core: &Core) -> Option<String> {
     if let Some(stall) = watchdog::stall() {
         return Some(stall.reason());
     }
-    match core.standing() {
-        Standing::Member => {}
-        Standing::NotListed => return Some("this node is not a member yet".to_owned()),
-        Standing::Removed { height } => {
+    match core.membership_status() {
+        MembershipStatus::Member => {}
+        MembershipStatus::NotListed => return Some("this node is not a member yet".to_owned()),
+        MembershipStatus::Removed { height } => {
             return Some(format!("the members removed this node in block {height}"));
         }
-        Standing::KeysReplaced { height } => {
+        MembershipStatus::KeysReplaced { height } => {
             return Some(format!(
                 "the members replaced this node's keys in block {height}"
             ));

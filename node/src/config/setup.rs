@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use anyhow::Context as _;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::governance::epochs::{Epochs, NodeKeys, Standing};
+use cairn_ledger::governance::epochs::{Epochs, MembershipStatus, NodeKeys};
 use cairn_proto::v1;
 use ed25519_dalek::SigningKey;
 use libp2p::{PeerId, identity};
@@ -51,7 +51,7 @@ impl Setup {
         if setup.settings.joining {
             return Ok(setup);
         }
-        if setup.standing() == Standing::NotListed {
+        if setup.membership_status() == MembershipStatus::NotListed {
             setup.look_further()?;
         } else if setup.epochs.before().is_none() && !mount::holds(&config.data, "ledger") {
             setup.peers().check()?;
@@ -76,11 +76,12 @@ impl Setup {
         setup.learn(&data_folder::recorded_epochs(&config.data));
         let (raft_id, epochs) = (setup.settings.raft_id, &setup.epochs);
         let has_switched = data_folder::key_switch(&config.data) == Some(epochs.newest().epoch);
-        let may_switch = setup.uses_next_keys() && setup.standing() == Standing::Member;
+        let may_switch =
+            setup.uses_next_keys() && setup.membership_status() == MembershipStatus::Member;
         let before = epochs.before().filter(|_| may_switch && !has_switched);
         if let Some(old) = before.and_then(|set| setup.installed.listed_in(set, raft_id)) {
             setup.use_keys(old.clone());
-            setup.is_delivering = setup.standing() != Standing::Member;
+            setup.is_delivering = setup.membership_status() != MembershipStatus::Member;
         }
         Ok(setup)
     }
@@ -124,7 +125,8 @@ impl Setup {
             if data_folder::recorded_epochs(data) != self.epochs.changes_after(0) {
                 data_folder::record_epochs(data, &self.epochs)?;
             }
-            let has_switched = self.uses_next_keys() && self.standing() == Standing::Member;
+            let has_switched =
+                self.uses_next_keys() && self.membership_status() == MembershipStatus::Member;
             if has_switched && data_folder::key_switch(data) != Some(epoch) {
                 data_folder::record_key_switch(data, epoch)?;
             }
@@ -143,13 +145,13 @@ impl Setup {
     }
 
     /// What the known members say about the keys in use.
-    pub fn standing(&self) -> Standing {
-        self.epochs.standing(&self.node_keys())
+    pub fn membership_status(&self) -> MembershipStatus {
+        self.epochs.membership_status(&self.node_keys())
     }
 
     /// What [`Setup::load`] has found out if it succeeds.
     pub fn verdict(&self) -> &'static str {
-        match self.settings.joining && self.standing() == Standing::NotListed {
+        match self.settings.joining && self.membership_status() == MembershipStatus::NotListed {
             true => {
                 "settings and genesis fit together; with joining, it is unknown whether the members list these keys"
             }
@@ -165,21 +167,21 @@ impl Setup {
             let nodes = data_folder::recorded_members(&self.data);
             nodes.is_some_and(|nodes| nodes.contains(&self.settings.raft_id))
         };
-        match self.standing() {
-            Standing::KeysReplaced { .. } if self.is_delivering => Ok(()),
+        match self.membership_status() {
+            MembershipStatus::KeysReplaced { .. } if self.is_delivering => Ok(()),
             // The others may need its vote to take it out of Raft's configuration.
-            Standing::Removed { .. } if has_vote() => Ok(()),
+            MembershipStatus::Removed { .. } if has_vote() => Ok(()),
             standing => self.refusal(standing).map_or(Ok(()), Err),
         }
     }
 
     /// Why a node with this `standing` cannot take part again.
-    pub fn refusal(&self, standing: Standing) -> Option<KeyRefusal> {
+    pub fn refusal(&self, standing: MembershipStatus) -> Option<KeyRefusal> {
         let raft_id = self.settings.raft_id;
         match standing {
-            Standing::Member | Standing::NotListed => None,
-            Standing::Removed { height } => Some(KeyRefusal::Removed { raft_id, height }),
-            Standing::KeysReplaced { height } => Some(KeyRefusal::Replaced {
+            MembershipStatus::Member | MembershipStatus::NotListed => None,
+            MembershipStatus::Removed { height } => Some(KeyRefusal::Removed { raft_id, height }),
+            MembershipStatus::KeysReplaced { height } => Some(KeyRefusal::Replaced {
                 raft_id,
                 height,
                 next: next_keys::folder(&self.installed.present.cosign.0),

@@ -10,7 +10,7 @@ use std::os::unix::net::UnixStream;
 
 use anyhow::bail;
 use cairn_ledger::data::{checkpoint, header};
-use cairn_ledger::governance::epochs::Standing;
+use cairn_ledger::governance::epochs::MembershipStatus;
 use cairn_ledger::governance::members;
 use cairn_proto::v1;
 use cairn_storage::{DatabaseVersions as _, Memory, RocksDatabaseVersions, StateStore};
@@ -47,7 +47,8 @@ impl Setup {
     /// So keys that only the state could list pass, unless the recorded members have other keys for this number.
     pub fn check_unlocked(config: &Config) -> anyhow::Result<()> {
         let mut setup = Setup::read(config)?;
-        let is_unlisted = !setup.settings.joining && setup.standing() == Standing::NotListed;
+        let is_unlisted =
+            !setup.settings.joining && setup.membership_status() == MembershipStatus::NotListed;
         if !is_unlisted || !mount::holds(&setup.data, "ledger") {
             return Setup::load(config).map(drop);
         }
@@ -90,7 +91,7 @@ impl Setup {
         })?;
         self.learn(answers.epochs.changes_after(0));
         self.check()?;
-        if self.standing() == Standing::NotListed {
+        if self.membership_status() == MembershipStatus::NotListed {
             let Some(raft_id) = self.prepared_number(&answers) else {
                 bail!(self.not_listed(Some(&answers)));
             };
@@ -120,8 +121,8 @@ impl Setup {
     pub fn is_known_to(&self, answers: &Answers) -> bool {
         let (epochs, mut node) = (&answers.epochs, self.node_keys());
         node.raft_id = self.installed.number_or_listed(node.raft_id, epochs);
-        match epochs.standing(&node) {
-            Standing::Member => !answers.by_member.is_empty(),
+        match epochs.membership_status(&node) {
+            MembershipStatus::Member => !answers.by_member.is_empty(),
             standing => standing.has_ended(),
         }
     }
@@ -131,7 +132,7 @@ impl Setup {
         let versions = RocksDatabaseVersions::open(&folder.path().join("ledger"), &Memory::new())?;
         let state = StateStore::open(versions.current()?, &self.chain.id)?;
         self.learn(cairn_consensus::stored_epochs(&self.chain, &state)?.changes_after(0));
-        if self.standing() != Standing::NotListed {
+        if self.membership_status() != MembershipStatus::NotListed {
             return Ok(true);
         }
         // The number in a backup's prepared change may be outdated, so only a node that has one goes by that.

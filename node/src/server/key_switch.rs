@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use cairn_consensus::Core;
-use cairn_ledger::governance::epochs::Standing;
+use cairn_ledger::governance::epochs::MembershipStatus;
 
 use super::restart;
 use crate::backend::Backend;
@@ -22,7 +22,12 @@ pub(super) async fn due(backend: &Backend, config: &Config) {
     let (Some(core), Ok(settings)) = (backend.core(), config.member()) else {
         return std::future::pending().await;
     };
-    let is_replaced = || matches!(core.standing(), Standing::KeysReplaced { .. });
+    let is_replaced = || {
+        matches!(
+            core.membership_status(),
+            MembershipStatus::KeysReplaced { .. }
+        )
+    };
     let (mut epochs, mut logged) = (core.epochs(), String::new());
     loop {
         while !is_replaced() && epochs.changed().await.is_ok() {}

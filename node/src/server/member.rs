@@ -8,7 +8,7 @@ use std::thread::JoinHandle;
 use anyhow::{Context as _, anyhow, ensure};
 use cairn_consensus::{Core, CoreConfig, Io, SnapshotRules, SystemClock, Timing};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::governance::epochs::{Epochs, Standing};
+use cairn_ledger::governance::epochs::{Epochs, MembershipStatus};
 use cairn_ledger::governance::members;
 use cairn_storage::{
     DatabaseVersions, Memory, Purpose, RocksDatabaseVersions, RocksDisk, StateStore,
@@ -201,7 +201,7 @@ impl Member {
         panics::stop(core.stop_signal().clone());
         watchdog::start(core.clone())?;
         tokio::spawn(follow_members(core.clone(), peers.clone(), self.data));
-        tokio::spawn(log_standing(core.clone()));
+        tokio::spawn(log_membership_status(core.clone()));
         let notified = core.clone();
         peers.receive_notices(move |member, changes| notified.accept_notice_from(member, changes));
         peers.serve(Arc::new(core.clone()));
@@ -242,21 +242,21 @@ async fn follow_members(core: Core, peers: Arc<Peers>, data: PathBuf) {
 }
 
 /// Logs when this node joins the members or leaves them.
-async fn log_standing(core: Core) {
+async fn log_membership_status(core: Core) {
     let mut epochs = core.epochs();
-    let mut logged = Standing::Member;
+    let mut logged = MembershipStatus::Member;
     loop {
-        let standing = core.standing();
+        let standing = core.membership_status();
         if std::mem::replace(&mut logged, standing) != standing {
             match standing {
-                Standing::Member => tracing::info!("this node has joined the members"),
-                Standing::NotListed => {
+                MembershipStatus::Member => tracing::info!("this node has joined the members"),
+                MembershipStatus::NotListed => {
                     tracing::info!("joining: the members do not include this node yet")
                 }
-                Standing::Removed { height } => {
+                MembershipStatus::Removed { height } => {
                     tracing::warn!(height, "the members removed this node")
                 }
-                Standing::KeysReplaced { height } => tracing::warn!(
+                MembershipStatus::KeysReplaced { height } => tracing::warn!(
                     height,
                     "the members replaced this node's keys; it switches to the new ones if they are installed"
                 ),

@@ -59,7 +59,6 @@ impl Locked {
     }
 
     /// The same lock for a file that is only changed together with this one.
-    #[doc(hidden)]
     #[must_use]
     pub fn beside(&self, path: &Path) -> Locked {
         Locked {

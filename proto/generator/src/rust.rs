@@ -29,7 +29,6 @@ pub fn source(descriptors: &FileDescriptorSet) -> Result<String, Box<dyn Error>>
             text,
             r#"impl {name} {{
     /// The value's name without the prefix of its enum.
-    #[doc(hidden)]
     pub fn short_name(&self) -> &'static str {{
         let name = self.as_str_name();
         name.strip_prefix("{prefix}_").unwrap_or(name)

@@ -11795,7 +11795,6 @@ pub struct TrustedLedger {
 }
 impl EntryKind {
     /// The value's name without the prefix of its enum.
-    #[doc(hidden)]
     pub fn short_name(&self) -> &'static str {
         let name = self.as_str_name();
         name.strip_prefix("ENTRY_KIND_").unwrap_or(name)
@@ -11803,7 +11802,6 @@ impl EntryKind {
 }
 impl Visibility {
     /// The value's name without the prefix of its enum.
-    #[doc(hidden)]
     pub fn short_name(&self) -> &'static str {
         let name = self.as_str_name();
         name.strip_prefix("VISIBILITY_").unwrap_or(name)
@@ -11811,7 +11809,6 @@ impl Visibility {
 }
 impl SignaturePurpose {
     /// The value's name without the prefix of its enum.
-    #[doc(hidden)]
     pub fn short_name(&self) -> &'static str {
         let name = self.as_str_name();
         name.strip_prefix("SIGNATURE_PURPOSE_").unwrap_or(name)
@@ -11819,7 +11816,6 @@ impl SignaturePurpose {
 }
 impl Role {
     /// The value's name without the prefix of its enum.
-    #[doc(hidden)]
     pub fn short_name(&self) -> &'static str {
         let name = self.as_str_name();
         name.strip_prefix("ROLE_").unwrap_or(name)
@@ -11827,7 +11823,6 @@ impl Role {
 }
 impl RejectReason {
     /// The value's name without the prefix of its enum.
-    #[doc(hidden)]
     pub fn short_name(&self) -> &'static str {
         let name = self.as_str_name();
         name.strip_prefix("REJECT_REASON_").unwrap_or(name)
@@ -11835,7 +11830,6 @@ impl RejectReason {
 }
 impl CodeStatus {
     /// The value's name without the prefix of its enum.
-    #[doc(hidden)]
     pub fn short_name(&self) -> &'static str {
         let name = self.as_str_name();
         name.strip_prefix("CODE_STATUS_").unwrap_or(name)
@@ -11843,7 +11837,6 @@ impl CodeStatus {
 }
 impl OrderMode {
     /// The value's name without the prefix of its enum.
-    #[doc(hidden)]
     pub fn short_name(&self) -> &'static str {
         let name = self.as_str_name();
         name.strip_prefix("ORDER_MODE_").unwrap_or(name)
@@ -11851,7 +11844,6 @@ impl OrderMode {
 }
 impl ActKind {
     /// The value's name without the prefix of its enum.
-    #[doc(hidden)]
     pub fn short_name(&self) -> &'static str {
         let name = self.as_str_name();
         name.strip_prefix("ACT_KIND_").unwrap_or(name)
@@ -11859,7 +11851,6 @@ impl ActKind {
 }
 impl DraftAction {
     /// The value's name without the prefix of its enum.
-    #[doc(hidden)]
     pub fn short_name(&self) -> &'static str {
         let name = self.as_str_name();
         name.strip_prefix("DRAFT_ACTION_").unwrap_or(name)
@@ -11867,7 +11858,6 @@ impl DraftAction {
 }
 impl WaitFor {
     /// The value's name without the prefix of its enum.
-    #[doc(hidden)]
     pub fn short_name(&self) -> &'static str {
         let name = self.as_str_name();
         name.strip_prefix("WAIT_FOR_").unwrap_or(name)
@@ -11875,7 +11865,6 @@ impl WaitFor {
 }
 impl EntryState {
     /// The value's name without the prefix of its enum.
-    #[doc(hidden)]
     pub fn short_name(&self) -> &'static str {
         let name = self.as_str_name();
         name.strip_prefix("ENTRY_STATE_").unwrap_or(name)
@@ -11883,7 +11872,6 @@ impl EntryState {
 }
 impl SeedProfile {
     /// The value's name without the prefix of its enum.
-    #[doc(hidden)]
     pub fn short_name(&self) -> &'static str {
         let name = self.as_str_name();
         name.strip_prefix("SEED_PROFILE_").unwrap_or(name)
@@ -11891,7 +11879,6 @@ impl SeedProfile {
 }
 impl RulingDecision {
     /// The value's name without the prefix of its enum.
-    #[doc(hidden)]
     pub fn short_name(&self) -> &'static str {
         let name = self.as_str_name();
         name.strip_prefix("RULING_DECISION_").unwrap_or(name)
@@ -11899,7 +11886,6 @@ impl RulingDecision {
 }
 impl ChoiceResult {
     /// The value's name without the prefix of its enum.
-    #[doc(hidden)]
     pub fn short_name(&self) -> &'static str {
         let name = self.as_str_name();
         name.strip_prefix("CHOICE_RESULT_").unwrap_or(name)
@@ -11907,7 +11893,6 @@ impl ChoiceResult {
 }
 impl LotteryStage {
     /// The value's name without the prefix of its enum.
-    #[doc(hidden)]
     pub fn short_name(&self) -> &'static str {
         let name = self.as_str_name();
         name.strip_prefix("LOTTERY_STAGE_").unwrap_or(name)
@@ -11915,7 +11900,6 @@ impl LotteryStage {
 }
 impl PlaceStatus {
     /// The value's name without the prefix of its enum.
-    #[doc(hidden)]
     pub fn short_name(&self) -> &'static str {
         let name = self.as_str_name();
         name.strip_prefix("PLACE_STATUS_").unwrap_or(name)

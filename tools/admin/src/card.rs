@@ -121,7 +121,6 @@ pub fn public_part(purpose: Purpose, path: &Path) -> Result<PublicPart, Failure>
 }
 
 /// What a card says, in the ledger's messages.
-#[doc(hidden)]
 #[derive(Debug, Clone)]
 pub struct Contents {
     /// The member, without a number.
@@ -131,7 +130,6 @@ pub struct Contents {
 }
 
 /// Reads a card.
-#[doc(hidden)]
 pub fn read(path: &Path) -> Result<Contents, Failure> {
     let CardFile::<Member, Author> { member, author } = toml_file::read(path)?;
     // Otherwise an institution could bring in a key under another one's name.
@@ -169,7 +167,6 @@ impl Contents {
 
 /// Digits with which people compare a member's card by telephone. They cover all that a change of members takes from
 /// it, and so not its authors.
-#[doc(hidden)]
 pub fn digits(member: &v1::Member) -> String {
     let unnumbered = v1::Member {
         raft_id: 0,

@@ -35,7 +35,6 @@ pub fn read_form(path: &Path) -> Result<(&'static Kind, Bytes), Failure> {
 }
 
 /// Fills in what a form may leave out, because it follows from its author: the hash of a value's name.
-#[doc(hidden)]
 pub async fn complete_form(
     session: &Session,
     kind: v1::EntryKind,

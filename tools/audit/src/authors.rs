@@ -32,7 +32,6 @@ pub struct Authors {
     /// The checkpoint.
     pub checkpoint: CertifiedCheckpoint,
     /// The institutions whose indexes were united. Empty: all blocks were read.
-    #[doc(hidden)]
     pub indexes: Vec<String>,
 }
 
@@ -65,7 +64,6 @@ pub async fn list(session: &Session, progress: &dyn Progress) -> Result<Authors,
 }
 
 /// Like [`list`]. With `uses_indexes`, blocks are read only if fewer than two institutions answer.
-#[doc(hidden)]
 pub async fn list_with(
     session: &Session,
     uses_indexes: bool,

@@ -32,7 +32,6 @@ pub struct Filter {
     /// Whether the rules accepted the entry.
     pub outcomes: Outcomes,
     /// Whether blocks are skipped in which the indexes of two institutions have nothing.
-    #[doc(hidden)]
     pub uses_indexes: bool,
     /// Whether one index is enough for that, because the caller does not take the result to be complete.
     pub(crate) takes_one_index: bool,

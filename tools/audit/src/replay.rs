@@ -214,7 +214,6 @@ impl Replayer {
     }
 
     /// Like [`Replayer::block`], with the [details](Applied::details) of its outcomes.
-    #[doc(hidden)]
     pub fn block_with_details(
         &self,
         state: &mut impl Store,

@@ -125,7 +125,6 @@ impl<'a> Search<'a> {
     }
 
     /// The institutions whose indexes were united. Empty: all blocks of the period were read.
-    #[doc(hidden)]
     pub fn indexes(&self) -> &[String] {
         self.scan.indexes()
     }

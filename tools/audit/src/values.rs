@@ -11,7 +11,7 @@ use cairn_client::session::Session;
 use cairn_client::text::timestamp;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::runtime::signers::NAMESPACE;
-use cairn_ledger::verify::facts::{AUTHOR_REVOKED, ValueStanding};
+use cairn_ledger::verify::facts::{AUTHOR_REVOKED, ValueStatus};
 use cairn_proto::v1::{self, EntryKind};
 use serde_json::Value;
 
@@ -21,7 +21,7 @@ use crate::signers::Signers;
 #[derive(Debug)]
 pub struct ValueNow {
     /// `None`: the rules rejected the entry, so its value never held.
-    pub standing: Option<ValueStanding>,
+    pub standing: Option<ValueStatus>,
     /// The latest version and the time as of which it is that, if the standing rests on it.
     pub latest: Option<(Version, u64)>,
     /// Whether the author's key is revoked.
@@ -33,11 +33,11 @@ impl ValueNow {
     pub fn remarks(&self) -> Vec<Bilingual> {
         let zh = match self.standing {
             None => "这个内容从未生效：记录被账本的规则拒绝".to_owned(),
-            Some(ValueStanding::Latest) => "这是该名称的最新版本".to_owned(),
-            Some(ValueStanding::Replaced(version)) => {
+            Some(ValueStatus::Latest) => "这是该名称的最新版本".to_owned(),
+            Some(ValueStatus::Replaced(version)) => {
                 format!("这个内容已不再有效：它已被第 {version} 版取代")
             }
-            Some(ValueStanding::MayBeReplaced) => {
+            Some(ValueStatus::MayBeReplaced) => {
                 "这个内容可能已不再有效：它可能已被新的版本（例如撤销）取代".to_owned()
             }
         };
@@ -118,8 +118,8 @@ impl<'a> Values<'a> {
             }
             let latest = leaf.and_then(|_| versions.next().flatten());
             let state = latest.as_ref().map(|latest| &latest.state);
-            let standing = leaf.and_then(|leaf| ValueStanding::of(envelope.kind(), leaf, state));
-            let latest = latest.filter(|_| standing != Some(ValueStanding::MayBeReplaced));
+            let standing = leaf.and_then(|leaf| ValueStatus::of(envelope.kind(), leaf, state));
+            let latest = latest.filter(|_| standing != Some(ValueStatus::MayBeReplaced));
             all.push(Some(ValueNow {
                 standing,
                 latest: latest.map(|latest| (latest, as_of_ms)),

@@ -6,7 +6,7 @@ use cairn_client::kv::{Content, VerifiedName, Version};
 use cairn_client::system;
 use cairn_ledger::encoding::visible;
 use cairn_ledger::verify::VerifiedEntry;
-use cairn_ledger::verify::facts::{AUTHOR_REVOKED, ValueStanding};
+use cairn_ledger::verify::facts::{AUTHOR_REVOKED, ValueStatus};
 
 use crate::age;
 use crate::output::{count, ledger_time, line, many, timestamp};
@@ -19,7 +19,7 @@ const ASK: &str = "cairn kv get proves what holds now";
 
 /// What stands above a receipt, if its entry puts a value.
 pub fn receipt_warning(entry: &VerifiedEntry) -> Option<String> {
-    let standing = ValueStanding::of(entry.envelope.kind(), entry.leaf_index, None)?;
+    let standing = ValueStatus::of(entry.envelope.kind(), entry.leaf_index, None)?;
     Some(format!("{standing}; {ASK}"))
 }
 
@@ -42,7 +42,7 @@ pub fn standing(now: &ValueNow) -> Vec<(String, String)> {
         Vec::from_iter(old_ms.map(|as_of_ms| line("stale", age::sentence("this is", as_of_ms))));
     lines.extend(match &now.latest {
         None => vec![line("warning", format!("{standing}; {ASK}"))],
-        Some((_, as_of_ms)) if standing == ValueStanding::Latest => {
+        Some((_, as_of_ms)) if standing == ValueStatus::Latest => {
             vec![line(
                 "now",
                 format!("{standing}, as of {}", timestamp(*as_of_ms)),

@@ -12,7 +12,6 @@ use crate::workbook::WorkbookError;
 
 impl Table {
     /// Asks whether the first lines for which [`Table::body`] fails are right.
-    #[doc(hidden)]
     pub fn confirmation(&self) -> Option<Question> {
         let Err(TableError::Workbook(WorkbookError::Doubtful(text, lines))) = self.body() else {
             return None;
@@ -58,7 +57,6 @@ impl Table {
     }
 
     /// A warning that names the doubtful lines which are read because somebody has confirmed them.
-    #[doc(hidden)]
     pub fn confirmed(&self) -> Option<Bilingual> {
         let has_decision = [Part::LineChecks, Part::WidthChecks]
             .into_iter()
@@ -69,7 +67,7 @@ impl Table {
         let mut problems = Problems::default();
         let read = self.each_doubt(self.wanted.first().copied(), |line, doubt| {
             if self.is_confirmed(line, doubt) {
-                problems.note(line, doubt.told(), doubt.loses_rows());
+                problems.note(line, doubt.describe(), doubt.loses_rows());
             }
         });
         let lines = read

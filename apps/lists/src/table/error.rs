@@ -91,7 +91,7 @@ impl TableError {
     }
 
     /// The message in both languages.
-    pub fn told(&self) -> Bilingual {
+    pub fn describe(&self) -> Bilingual {
         let zh = match self {
             TableError::Io(error) if error.kind() == std::io::ErrorKind::FileTooLarge => {
                 match error.get_ref().and_then(|inner| inner.downcast_ref()) {
@@ -126,7 +126,7 @@ impl TableError {
 
     /// The failure for the list with this path, which it names.
     pub fn failure(&self, path: &Path) -> Failure {
-        let failure = self.told().into_failure(Failure::failed);
+        let failure = self.describe().into_failure(Failure::failed);
         let failure = failure.during(&path.display().to_string());
         match self {
             TableError::Encoding {

@@ -96,7 +96,7 @@ impl Places {
     }
 
     /// The names between the Chinese words `before` and `after`, and behind the English `noun`.
-    fn told(&self, before: &str, after: &str, noun: &str) -> Bilingual {
+    fn describe(&self, before: &str, after: &str, noun: &str) -> Bilingual {
         let plural = if self.count == 1 { "" } else { "s" };
         let mut told = Bilingual::new(
             format!("{before}{}{after}", self.named.join("、")),
@@ -119,8 +119,8 @@ fn find(workbook: &Workbook, part: Part) -> Option<Bilingual> {
     let is_marked =
         |cell: &Cell, marks| cell.marks.has(marks) && !workbook.leaves_out_column(cell.column);
     let marked = |marks| rows().flatten().filter(move |cell| is_marked(cell, marks));
-    let lines = |places: Places| (places.count > 0).then(|| places.told("第 ", " 行", "line"));
-    let cells = |places: Places| (places.count > 0).then(|| places.told("单元格 ", "", "cell"));
+    let lines = |places: Places| (places.count > 0).then(|| places.describe("第 ", " 行", "line"));
+    let cells = |places: Places| (places.count > 0).then(|| places.describe("单元格 ", "", "cell"));
     match part {
         Part::HiddenRows | Part::StruckRows => {
             let is_open =
@@ -134,7 +134,7 @@ fn find(workbook: &Workbook, part: Part) -> Option<Bilingual> {
                 .into_iter()
                 .filter(|it| sheet.hides_column(*it));
             let places = Places::of(hidden, column_name);
-            (places.count > 0).then(|| places.told("", " 列", "column"))
+            (places.count > 0).then(|| places.describe("", " 列", "column"))
         }
         Part::HiddenCells => cells(Places::of(marked(Marks::UNSEEN), Cell::name)),
         Part::Formulas => {
@@ -207,7 +207,7 @@ fn sheets<'a>(sheets: impl Iterator<Item = &'a Sheet>) -> Bilingual {
             let hidden = if sheet.is_hidden { hidden } else { "" };
             format!("{open}{}{close}{hidden}", sheet.name)
         });
-        places.told("工作表", "", "sheet")
+        places.describe("工作表", "", "sheet")
     };
     Bilingual::new(
         told(("“", "”", "（已隐藏）")).zh,

@@ -42,13 +42,11 @@ use self::text::{DELIMITERS, Text};
 use crate::problems::Problems;
 use crate::workbook::{self, Mode, Numbers, WorkbookError};
 
-#[doc(hidden)]
 pub use self::cells::cells_as_json;
 pub use self::error::TableError;
 pub use self::hidden::{Asked, Question};
 pub use self::rows::Rows;
 pub use self::sample::sample;
-#[doc(hidden)]
 pub use self::secrets::may_be_secret;
 pub use crate::reading::{ListSource, Part, Reading};
 

@@ -9,7 +9,6 @@ use super::{Source, Table, TableError};
 const LONG_WORD: usize = 40;
 
 /// Whether a text has a long word with digits, as a seed, a health code or a link has.
-#[doc(hidden)]
 pub fn may_be_secret(text: &str) -> bool {
     let mut words = text.split(|c: char| !c.is_ascii_graphic());
     words.any(|word| word.len() >= LONG_WORD && word.contains(|c: char| c.is_ascii_digit()))
@@ -25,7 +24,6 @@ fn is_setting(field: &str) -> bool {
 impl Table {
     /// The names of the columns, for a message. Fails for a text without rows, and for one that reads like
     /// passphrases or credentials. Call it only when a column is missing: a valid list may look like that, too.
-    #[doc(hidden)]
     pub fn headings(&self) -> Result<String, TableError> {
         if let Source::Text(_) = self.source {
             let rows = self.first_rows()?;

@@ -137,7 +137,7 @@ fn a_file_that_is_no_workbook_gets_the_accepted_formats() {
         b"%PDF-1.7\n%\xe2\xe3\xcf\xd3\n".into(),
         b"\x89PNG\r\n\x1a\n".into(),
     ] {
-        let told = Table::from_bytes(&bytes, None).unwrap_err().told();
+        let told = Table::from_bytes(&bytes, None).unwrap_err().describe();
         assert!(told.en.contains(super::FORMATS.en), "{}", told.en);
         assert!(told.zh.contains(super::FORMATS.zh), "{}", told.zh);
     }

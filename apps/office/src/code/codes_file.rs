@@ -33,7 +33,6 @@ pub(super) const CODE: &str = "code";
 /// get it.
 pub(super) const SALT: &str = "salt";
 /// Column with the [`identity_check`] of each holder. Files from before 0.1.4 lack it.
-#[doc(hidden)]
 pub const IDENTITY_CHECK: &str = "identity_check";
 /// The usual name of the column with the numbers of the holders' identity documents.
 pub const ID_CARD: &str = "id_card";
@@ -63,7 +62,6 @@ impl List {
     }
 
     /// The table below the row that names the column of the codes.
-    #[doc(hidden)]
     pub fn headed(table: Table) -> Table {
         table.headed(&[CODE])
     }
@@ -154,7 +152,6 @@ pub(super) fn read_written(path: &Path, holders: &Holders<'_>) -> Result<Vec<New
 }
 
 /// A line of a list, and the normalised number of the document in it.
-#[doc(hidden)]
 pub type Person = (u64, String);
 
 /// The people to whom codes are bound, in the order of the codes.
@@ -191,7 +188,6 @@ impl Holders<'_> {
 }
 
 /// Some codes of a file that an issue has written, each with the line of its holder in that issue's list.
-#[doc(hidden)]
 pub fn lines_of(
     path: &Path,
     is_wanted: impl Fn(&[u8; 32]) -> bool,
@@ -351,7 +347,7 @@ fn unique<T: Ord + Clone>(
     let (mut found, mut lines_of) = (Vec::new(), BTreeMap::new());
     let take = |line, value: T, problems: &mut Problems| match lines_of.insert(value.clone(), line)
     {
-        Some(before) => problems.tell(line, || {
+        Some(before) => problems.add_bilingual(line, || {
             Bilingual::new(
                 format!("与第 {before} 行重复；请删掉一行"),
                 format!("the same {column} as in line {before}"),
@@ -385,15 +381,16 @@ pub(super) fn each<T>(
     while let Some(line) = rows.next_row(&mut row)? {
         match value(rows.cell(&row, place)) {
             Ok(value) => take(line, value, problems),
-            Err(_) if totals::is_total(&row, place) => problems.tell(line, || TOTAL.into()),
-            Err(what) => problems.tell(line, || what),
+            Err(_) if totals::is_total(&row, place) => {
+                problems.add_bilingual(line, || TOTAL.into())
+            }
+            Err(what) => problems.add_bilingual(line, || what),
         }
     }
     Ok(())
 }
 
 /// Fails if these are the headings of issued codes with their salts, or of the holders' links.
-#[doc(hidden)]
 pub fn refuse<'a>(headings: impl IntoIterator<Item = &'a str>) -> Result<(), &'static str> {
     let headings = Vec::from_iter(headings.into_iter().map(|heading| {
         heading

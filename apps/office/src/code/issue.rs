@@ -187,7 +187,7 @@ async fn check_earlier_issues(
     let Some(id) = signer.and_then(|signer| Hash::from_slice(&signer.id)) else {
         return Ok(());
     };
-    let whole_log = acts::Asked {
+    let whole_log = acts::Query {
         authority: id,
         from_ms: 0,
         to_ms: None,

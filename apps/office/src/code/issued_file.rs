@@ -111,7 +111,7 @@ impl Index {
                     break;
                 }
             } else if has_another_code(&record, field(Some(code_column)), field(salt_column)) {
-                problems.tell(line, || {
+                problems.add_bilingual(line, || {
                     Bilingual::new(
                         "这一行里还有另一行的内容；请检查引号和换行",
                         "this line contains another row; look for a stray quotation mark or a missing line break",
@@ -122,7 +122,7 @@ impl Index {
                     Ok(row) => found.candidates.push(row),
                     // Files may have been joined.
                     Err(_) if rows.cell(&record, code_column).is_header => {}
-                    Err(what) => problems.tell(line, || what),
+                    Err(what) => problems.add_bilingual(line, || what),
                 }
             } else if found.others.len() <= MAX_OTHER_ROWS {
                 found.others.extend(read_row().ok());

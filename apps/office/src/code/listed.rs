@@ -35,13 +35,13 @@ pub(super) async fn known(
     let mut found = Vec::with_capacity(codes.len());
     for (listed, state) in listed.iter().zip(states) {
         match state {
-            None => problems.tell(listed.line, || {
+            None => problems.add_bilingual(listed.line, || {
                 Bilingual::new("这个健康码从未发放；请核对", "this code was never issued")
             }),
             Some(state) if state.region != region => {
                 let region = state.region;
                 let zh = format!("这个健康码属于地区 {region}；请删掉这一行");
-                problems.tell(listed.line, || {
+                problems.add_bilingual(listed.line, || {
                     Bilingual::new(zh, format!("this code is of region {region}"))
                 });
             }

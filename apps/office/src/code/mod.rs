@@ -11,10 +11,8 @@ pub mod issue;
 mod issued_file;
 pub mod listed;
 pub mod order;
-#[doc(hidden)]
 pub mod people;
 pub mod recognise;
-#[doc(hidden)]
 pub mod renew;
 
 use cairn_client::cause::Cause;
@@ -30,7 +28,6 @@ use cairn_proto::v1::RejectReason;
 const STEP_MS: u64 = 300_000;
 
 /// The edition of the rules that the ledger follows now.
-#[doc(hidden)]
 pub async fn edition(session: &Session) -> Result<Edition, Failure> {
     Ok(match session.chain.genesis.rules_version {
         NEWEST_RULES => NEWEST_RULES.into(),

@@ -61,7 +61,6 @@ pub async fn reject_order(
 }
 
 /// One of these statements, for callers that get it approved.
-#[doc(hidden)]
 #[derive(Debug)]
 pub struct Statement {
     /// The kind of its entry.

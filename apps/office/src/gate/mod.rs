@@ -3,9 +3,7 @@
 //! `running_gate` keeps a gate and its files in step, and `gate_needs` tells institutions what their
 //! decisions mean for gates.
 
-#[doc(hidden)]
 pub mod gate_needs;
 pub mod gate_policy;
-#[doc(hidden)]
 pub mod running_gate;
 pub mod trust;

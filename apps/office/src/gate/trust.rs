@@ -69,7 +69,6 @@ pub async fn export(session: &Session, what: &Export, out: &Path) -> Result<Trus
 }
 
 /// Fails if an export could not search for rejections and recognitions, unless the caller has named them.
-#[doc(hidden)]
 pub fn check_searched(next: &Renewed, has_named: bool) -> Result<(), Failure> {
     if has_named || !next.notices.contains(&Notice::NotSearched) {
         return Ok(());
@@ -79,7 +78,6 @@ pub fn check_searched(next: &Renewed, has_named: bool) -> Result<(), Failure> {
 }
 
 /// Like [`export`], and names these recognitions: a region, and the chain id of the other ledger.
-#[doc(hidden)]
 pub async fn export_with(
     session: &Session,
     what: &Export,
@@ -140,7 +138,6 @@ fn check_other_ledgers(next: &NextTrust, out: &Path) -> Result<(), Failure> {
 }
 
 /// Renews the trust file `path` from the session's nodes. Its lifetime and the members of other ledgers stay.
-#[doc(hidden)]
 pub async fn renew(session: &Session, path: &Path) -> Result<Renewed, Failure> {
     let own = &session.chain.id;
     let present = read(path, Some(own))?;
@@ -163,7 +160,6 @@ pub fn update(path: &Path, newer: &Path, pinned: Option<&Hash>) -> Result<Trust,
 }
 
 /// Merges a newer trust file into the file `path`.
-#[doc(hidden)]
 pub fn merge(path: &Path, newer: &Trust) -> Result<Renewed, Failure> {
     // Otherwise, of two overlapping updates, the older file could be written last.
     let locked = file::lock(path)?;
@@ -171,7 +167,6 @@ pub fn merge(path: &Path, newer: &Trust) -> Result<Renewed, Failure> {
 }
 
 /// Like [`merge`], after a node has compared the logs of both files. None: no node has, and nothing was changed.
-#[doc(hidden)]
 pub async fn compare_and_merge(
     session: &Session,
     path: &Path,

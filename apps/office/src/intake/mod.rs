@@ -21,8 +21,7 @@ pub use file::JournalFile;
 
 /// A record that is on disk.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[doc(alias = "Appended")]
-pub struct Kept {
+pub struct Appended {
     /// The record's number.
     pub record: u64,
     /// The health code in it.
@@ -34,7 +33,7 @@ pub fn register(
     file: &mut JournalFile,
     station: &SigningKey,
     valid_days: u64,
-) -> Result<Kept, Failure> {
+) -> Result<Appended, Failure> {
     let code = Hash(system::random());
     let issue = v1::CodeIssue {
         region: file.journal.opened.region.clone(),
@@ -47,7 +46,7 @@ pub fn register(
 }
 
 /// Records a test or check-in of a holder who is present.
-pub fn test(file: &mut JournalFile, station: &SigningKey, code: Hash) -> Result<Kept, Failure> {
+pub fn test(file: &mut JournalFile, station: &SigningKey, code: Hash) -> Result<Appended, Failure> {
     let check_in = v1::CheckIn {
         region: file.journal.opened.region.clone(),
         codes: code.to_bytes(),
@@ -63,14 +62,14 @@ fn append_fact(
     kind: EntryKind,
     body: Bytes,
     code: Hash,
-) -> Result<Kept, Failure> {
+) -> Result<Appended, Failure> {
     let record = file.journal.next;
     let fact = v1::IntakeFact {
         kind: kind.into(),
         body,
     };
     file.add(station, [Said::Fact(fact)])?;
-    Ok(Kept { record, code })
+    Ok(Appended { record, code })
 }
 
 /// Whether the ledger accepted a record.

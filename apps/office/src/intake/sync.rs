@@ -90,13 +90,12 @@ pub struct Conflict {
     /// The health code in it.
     pub code: Hash,
     /// Why it had no effect.
-    pub why: Why,
+    pub why: ConflictReason,
 }
 
 /// Why a record had no effect.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[doc(alias = "ConflictReason")]
-pub enum Why {
+pub enum ConflictReason {
     /// The rules rejected it.
     Rejected(RejectReason),
     /// The code got its present status after the test.
@@ -247,10 +246,10 @@ async fn conflicts(session: &Session, settled: &[Fact]) -> Result<Vec<Conflict>,
 }
 
 /// The reason why a submitted record had no effect, if it had none. `state` is that of its code.
-fn conflict(fact: &Fact, state: Option<&v1::CodeState>) -> Option<Why> {
+fn conflict(fact: &Fact, state: Option<&v1::CodeState>) -> Option<ConflictReason> {
     let reason = fact.settled.as_ref()?.reason();
     if reason != RejectReason::Unspecified {
-        return Some(Why::Rejected(reason));
+        return Some(ConflictReason::Rejected(reason));
     }
     if fact.fact.kind() != EntryKind::CheckIn {
         return None;
@@ -260,7 +259,7 @@ fn conflict(fact: &Fact, state: Option<&v1::CodeState>) -> Option<Why> {
     // A code that was issued after its holder's test has no newer status.
     let ordered = matches!(Cause::of(state), Cause::Order(_));
     let newer = ordered && state.valid_from_ms > check_in.observed_at_ms;
-    newer.then_some(Why::Newer {
+    newer.then_some(ConflictReason::Newer {
         since_ms: state.valid_from_ms,
     })
 }

@@ -295,7 +295,7 @@ impl<'a> Reader<'a> {
     /// The bad lines, with their remedies.
     fn into_problems(self) -> Problems {
         let mut problems = self.problems;
-        let shown = problems.told().iter().map(|(line, _)| line);
+        let shown = problems.messages().iter().map(|(line, _)| line);
         let to_skip = shown.filter(|line| self.to_skip.contains(line));
         let to_skip = Vec::from_iter(to_skip.map(u64::to_string)).join(",");
         problems.advise(&if to_skip.is_empty() {

@@ -194,7 +194,7 @@ impl Applicants {
         let cohort = cohort.map_err(|error| self.read_error(&error))?;
         let settled = settled(&lottery.state, cohort.len());
         let confirmed = Vec::from_iter(self.list.reading.confirmed().iter().copied());
-        cohort.note_doubts(row_rules.identity, settled, &confirmed, problems);
+        cohort.report_suspicious_rows(row_rules.identity, settled, &confirmed, problems);
         let path = self.name();
         if let Some((line, what)) = cohort.first_flawed(settled) {
             let what = what.en;

@@ -110,7 +110,6 @@ pub async fn propose(
 }
 
 /// What [`propose`] would sign, and the number of choices that need another draft.
-#[doc(hidden)]
 pub async fn proposal(
     session: &Session,
     lottery: &Proven,

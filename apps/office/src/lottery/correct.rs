@@ -64,7 +64,6 @@ pub async fn propose(
 }
 
 /// What [`propose`] would sign.
-#[doc(hidden)]
 pub fn proposal(
     lottery: &Proven,
     rows: &[RowName],

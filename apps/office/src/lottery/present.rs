@@ -91,7 +91,6 @@ pub fn proven_attempt(chain: &Chain, file: &ReceiptFile) -> Result<Option<Certif
 }
 
 /// The holder key of a paper receipt that a counter has scanned. Fails if it redeems no prize of this lottery.
-#[doc(hidden)]
 pub fn holder_of_paper(file: &ReceiptFile, lottery: &Proven) -> Result<SigningKey, Bilingual> {
     if file.lottery_id != lottery.id {
         return Err(Bilingual::new(
@@ -109,7 +108,6 @@ pub fn holder_of_paper(file: &ReceiptFile, lottery: &Proven) -> Result<SigningKe
 }
 
 /// Whether what an identity document says is the identity in a receipt, as the lottery's rules spell it.
-#[doc(hidden)]
 pub fn is_identity_of(file: &ReceiptFile, rules: &v1::LotteryOpen, shown: &str) -> bool {
     let rule = IdentityRule::named(&rules.identity_rule).unwrap_or(IdentityRule::Text);
     rule.spell(shown)

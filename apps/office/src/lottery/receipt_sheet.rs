@@ -34,7 +34,7 @@ use crate::lottery::applicants::Applicants;
 use crate::lottery::files::receipt_file::ReceiptFile;
 use crate::lottery::files::receipts::About;
 use crate::lottery::own_list;
-use crate::lottery::queries::check::Asked;
+use crate::lottery::queries::check::Query;
 use crate::lottery::queries::ledger_rows::LedgerRows;
 use crate::lottery::queries::listed::Listed;
 use crate::print::paper::{self, Sheet};
@@ -150,7 +150,7 @@ pub async fn cells(
         // An interrupted registration leaves receipts whose rows are not on the ledger.
         Some(serial) if serial >= lottery.rows => Ok(HashMap::new()),
         Some(serial) => {
-            let asked = Asked::listed(*id, receipts, serial)?;
+            let asked = Query::listed(*id, receipts, serial)?;
             let proven = asked.ask(session).await?;
             Ok(HashMap::from([(serial, cell(&proven.checked.row))]))
         }

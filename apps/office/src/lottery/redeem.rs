@@ -133,7 +133,6 @@ impl Tally {
 }
 
 /// What has become of a redemption that a till has sent.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Fate {
     /// This very entry has redeemed the prize. No other till can say so, even if it has the same key.
@@ -145,7 +144,6 @@ pub enum Fate {
 }
 
 /// Finds out from proofs alone what has become of a redemption.
-#[doc(hidden)]
 pub async fn fate(session: &Session, entry: &v1::SignedEntry) -> Result<Fate, Failure> {
     let body: v1::Redemption = drafts::body_of(entry, EntryKind::Redemption)?;
     let lottery_id = Hash::from_slice(&body.lottery_id).unwrap_or_default();

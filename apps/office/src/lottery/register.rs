@@ -29,10 +29,9 @@ use crate::lottery::files::cohort::Cohort;
 use crate::lottery::files::openings::{self, Openings, SaltSource};
 use crate::lottery::files::receipts::{About, Lines, ReceiptsError};
 use crate::lottery::files::roster::Roster;
-use crate::lottery::files::tag_files::{self, Of};
+use crate::lottery::files::tag_files::{self, LotteryRef};
 use crate::lottery::files::tag_key::{self, Office};
 
-#[doc(hidden)]
 pub use super::reregister::{Differences, differences};
 
 /// The registrar creates holder keys, and can therefore redeem the prizes.
@@ -186,7 +185,7 @@ impl MadeTags {
                 return tag_key::key_for(lottery, Office::Notary, notary).map(MadeTags::Made);
             }
         };
-        let of = Of {
+        let of = LotteryRef {
             chain_id: session.chain.id,
             lottery_id: lottery.id,
         };

@@ -72,7 +72,6 @@ pub async fn match_lines(
 }
 
 /// What keeps a corrected list from being registered.
-#[doc(hidden)]
 #[derive(Debug)]
 pub struct Differences {
     /// Rows that take part and that the list contradicts: the line, if it has one, the serial, and what differs.
@@ -82,7 +81,6 @@ pub struct Differences {
 }
 
 /// Compares a list with the registered rows as the registration will. That needs neither a key nor the notary's tags.
-#[doc(hidden)]
 pub async fn differences(
     session: &Session,
     lottery_id: &Hash,
@@ -165,7 +163,7 @@ impl Matched {
         let matched = Matched::by_identity(list, earlier);
         let mut findings = Findings::of(earlier.roster.lottery);
         for (line, serial, what) in matched.contradictions(list, earlier) {
-            findings.tell(line, Some(serial), what);
+            findings.add_bilingual(line, Some(serial), what);
         }
         if findings.count > 0 {
             return Err(contradicted(list, earlier, &findings));
@@ -265,7 +263,7 @@ impl Matched {
             });
             if let Some((serial, _)) = before {
                 let row = RowName::of(roster.lottery, *serial as u64);
-                problems.tell(line, || {
+                problems.add_bilingual(line, || {
                     let number = row.value();
                     Bilingual::new(
                         format!(
@@ -339,7 +337,7 @@ fn contradicted(list: &Corrected<'_>, earlier: &Earlier<'_>, findings: &Findings
          cairn lottery correct {id} --remove {} --notary-key KEY --document FILE --out DRAFT",
         list.applicants.name(),
         many(findings.count as u64, "row"),
-        findings.told(),
+        findings.describe(),
         numbers,
         id = earlier.lottery_id,
     )).in_chinese(format!("这份名单与已登记的内容有 {} 处不一致，没有提交任何内容。请更正名单；如果名单没有错，请公证处先移除这些编号。\n{}", findings.count, findings.in_chinese()))

@@ -15,7 +15,7 @@ use cairn_ledger::hash::Hash;
 use cairn_proto::v1::LotteryStage;
 
 use crate::lottery::applicants::Applicants;
-use crate::lottery::files::tag_files::{self, Of, TagFileError};
+use crate::lottery::files::tag_files::{self, LotteryRef, TagFileError};
 use crate::lottery::files::tag_key::{Office, key_for};
 
 /// As the registrar: writes the inner tags of a list to the file `out`, for the notary. Returns the
@@ -52,9 +52,9 @@ pub async fn outer(
     Ok(tags.len())
 }
 
-async fn open_lottery(session: &Session, id: &Hash) -> Result<(Of, Proven), Failure> {
+async fn open_lottery(session: &Session, id: &Hash) -> Result<(LotteryRef, Proven), Failure> {
     let lottery = Proven::read_in(session, id, LotteryStage::Open).await?;
-    let of = Of {
+    let of = LotteryRef {
         chain_id: session.chain.id,
         lottery_id: *id,
     };

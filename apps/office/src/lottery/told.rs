@@ -90,7 +90,6 @@ pub fn influence(influence: &Influence) -> Bilingual {
 }
 
 /// Like [`influence`], for a lottery that is being opened, and has no result yet.
-#[doc(hidden)]
 pub fn future_influence(of: &Influence) -> Bilingual {
     let mut text = influence(of);
     let parties: Vec<String> = of.could_choose.iter().map(Party::to_string).collect();
@@ -137,7 +136,6 @@ pub fn others(others: &OtherDraws) -> Option<Bilingual> {
 
 /// Whether other draws deserve a warning, and not only a mention: one has a result that no notary has certified, or
 /// is not named.
-#[doc(hidden)]
 pub fn are_suspicious(others: &OtherDraws) -> bool {
     let named = others.draws();
     named.iter().any(|it| it.is_uncertified) || others.count() > Some(named.len() as u64)
@@ -186,7 +184,6 @@ pub(super) fn period(ms: u64) -> Bilingual {
 }
 
 /// When contributors have to act, for commands. None once that is over.
-#[doc(hidden)]
 pub fn window(lottery: &v1::LotteryState, now_ms: u64) -> Option<String> {
     let window = schedule::window(lottery, now_ms)?;
     let (from, until) = (
@@ -219,7 +216,6 @@ fn weekday_and_time(ms: u64) -> String {
 }
 
 /// Who has let the window for contributions pass. None if nobody has.
-#[doc(hidden)]
 pub fn absentees(lottery: &v1::LotteryState, now_ms: u64) -> Option<Bilingual> {
     let absent = schedule::absentees(lottery, now_ms).into_iter();
     let absent: Vec<&str> = absent.map(|it| it.institution.as_str()).collect();

@@ -99,7 +99,7 @@ impl Storm {
                 !all.is_empty() && ids.is_some_and(|ids| all != ids || voters != [ids])
             }),
             Mechanism::KeyChange => {
-                any(&|it, core| self.is_member(it.raft_id) && core.standing().has_ended())
+                any(&|it, core| self.is_member(it.raft_id) && core.membership_status().has_ended())
             }
             Mechanism::EditionChange => any(&|it, _| it.rules.next.is_some()),
             Mechanism::Transfer => any(&|it, _| {

@@ -118,7 +118,7 @@ impl Storm {
                 it.applied_height,
                 it.certified_height,
                 core.waiting_epoch(),
-                core.standing(),
+                core.membership_status(),
                 core.raft_members(),
                 core.kept(),
                 it.unanswered,

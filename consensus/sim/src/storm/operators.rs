@@ -7,7 +7,7 @@ use cairn_consensus::recovery::backup::{self, StageError};
 use cairn_consensus::recovery::fsck;
 use cairn_consensus::recovery::stopped::Stopped;
 use cairn_consensus::{Core, DataError, Meter, StartError, StopCause};
-use cairn_ledger::governance::epochs::{NodeKeys, Standing};
+use cairn_ledger::governance::epochs::{MembershipStatus, NodeKeys};
 use cairn_ledger::governance::members;
 use cairn_proto::v1;
 use cairn_storage::{DatabaseVersions as _, Disk as _, SimDatabaseVersions, StateStore};
@@ -29,7 +29,10 @@ const BACKUP: &str = "a_backup_can_be_made_and_restored";
 async fn may_switch(world: &World, listed: &v1::Member) -> bool {
     let decides = |core: &Core| {
         let is_listed = core.epochs().borrow().newest().members.contains(listed);
-        let is_replaced = matches!(core.standing(), Standing::KeysReplaced { .. });
+        let is_replaced = matches!(
+            core.membership_status(),
+            MembershipStatus::KeysReplaced { .. }
+        );
         is_listed && is_replaced && core.stop_signal().cause().is_none()
     };
     let Some(core) = world.core(listed.raft_id).filter(decides) else {

@@ -10,11 +10,8 @@
 //! `decide` says what a write does, `confusable` finds new names that look like existing ones, `put` makes the
 //! bodies, `prove` makes the proofs, and [`crate::verify::kv`] verifies them.
 
-#[doc(hidden)]
 pub mod confusable;
-#[doc(hidden)]
 pub mod decide;
-#[doc(hidden)]
 pub mod prove;
 mod put;
 
@@ -79,7 +76,6 @@ pub fn check_name(name: &str) -> Result<(), String> {
 
 /// Checks that a client may return an author's values as the present ones. An error has the reason and the message
 /// for the caller.
-#[doc(hidden)]
 pub fn check_author(is_revoked: bool, allow_revoked: bool) -> Result<(), (RejectReason, String)> {
     if is_revoked && !allow_revoked {
         let message = "the author's key is revoked, so its values may be out of date, or put by a thief. They are \
@@ -90,12 +86,10 @@ pub fn check_author(is_revoked: bool, allow_revoked: bool) -> Result<(), (Reject
 }
 
 /// The cause with which [`check_erasable`] fails.
-#[doc(hidden)]
 pub const LEDGER_CANNOT_ERASE: &str = "LEDGER_CANNOT_ERASE";
 
 /// Checks that the ledger can erase a restricted value, which is why people put personal data as restricted. A genesis
 /// without granters stays without them in every edition. An error is the message for the caller.
-#[doc(hidden)]
 pub fn check_erasable(genesis: &v1::Genesis) -> Result<(), &'static str> {
     if genesis.mandate_policy.is_none() {
         return Err(
@@ -168,7 +162,6 @@ fn put(
 }
 
 /// Where the map has the latest version of a name.
-#[doc(hidden)]
 pub fn latest_key(name_hash: &Hash) -> Hash {
     map::map_key(NAMESPACE, &name_hash.0)
 }

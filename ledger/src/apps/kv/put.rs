@@ -45,7 +45,6 @@ impl Put {
 
     /// Checks that a ledger with this edition of the rules has values under names. An error has the reason and the
     /// message for the caller.
-    #[doc(hidden)]
     pub fn check_edition(edition: u32) -> Result<(), (RejectReason, String)> {
         if NAMED_VALUES.is_in(edition) {
             return Ok(());

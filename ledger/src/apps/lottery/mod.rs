@@ -48,10 +48,8 @@ pub mod holder;
 pub mod identity;
 pub mod index;
 pub mod influence;
-#[doc(alias("history"))]
 pub mod journey;
 mod notice;
-#[doc(hidden)]
 pub mod objections;
 pub mod others;
 pub mod pending;
@@ -69,7 +67,6 @@ pub mod rows;
 pub mod rules;
 pub mod schedule;
 pub mod seed;
-#[doc(alias("result"))]
 pub mod standing;
 pub mod unit;
 pub mod units;

@@ -107,7 +107,6 @@ pub(super) fn is_finished(lottery: &v1::LotteryState) -> bool {
 }
 
 /// Whether this is a real lottery that was frozen and is not finished.
-#[doc(hidden)]
 pub fn is_running(lottery: &v1::LotteryState) -> bool {
     was_frozen(lottery) && !is_finished(lottery)
 }
@@ -115,7 +114,6 @@ pub fn is_running(lottery: &v1::LotteryState) -> bool {
 /// Whether this real lottery counts as finished, although institutions together could compute a result of it before
 /// they let it be voided: its contributions had closed, or it has no beacon and they had begun. It needs the whole
 /// state, and the time of the last void, or a later one if that is unknown.
-#[doc(hidden)]
 pub fn is_exposed(lottery: &v1::LotteryState, voided_ms: u64) -> bool {
     let rules = lottery.rules.as_ref();
     let close_ms = lottery.contributions_close_ms;
@@ -129,14 +127,12 @@ pub fn is_exposed(lottery: &v1::LotteryState, voided_ms: u64) -> bool {
 }
 
 /// Whether `other` is [exposed](is_exposed), and the proofs of `own` leave it out for their edition.
-#[doc(hidden)]
 pub fn omits_exposed(own: &v1::LotteryState, other: &v1::LotteryState, voided_ms: u64) -> bool {
     let is_earlier = (other.voids.last()).is_some_and(|it| it.leaf_index < own.open_leaf_index);
     may_omit_exposed(own) && is_earlier && is_exposed(other, voided_ms)
 }
 
 /// Whether this is a real lottery whose proofs do not count the [exposed](is_exposed) ones before it.
-#[doc(hidden)]
 pub fn may_omit_exposed(lottery: &v1::LotteryState) -> bool {
     is_real(lottery) && !NAMED_EXPOSED_DRAWS.applies_to(lottery)
 }
@@ -147,14 +143,12 @@ pub(super) fn counts_concurrent(lottery: &v1::LotteryState) -> bool {
 }
 
 /// Whether this is a real lottery whose proofs do not count all that ran beside it.
-#[doc(hidden)]
 pub fn omits_concurrent(lottery: &v1::LotteryState) -> bool {
     is_real(lottery) && !CONCURRENT_DRAWS.applies_to(lottery)
 }
 
 /// Whether `other` can have been running between the opening of `own` and its end. Each is a whole state,
 /// with the time of its opening, or an earlier one if that is unknown.
-#[doc(hidden)]
 pub fn ran_beside(own: (&v1::LotteryState, u64), other: (&v1::LotteryState, u64)) -> bool {
     let ended_before = |lottery: &v1::LotteryState, (later, time_ms): (&v1::LotteryState, u64)| {
         is_finished(lottery)
@@ -264,7 +258,6 @@ impl OtherDraws {
     }
 
     /// These uncertified draws, and those of the lotteries that ran `beside` this one that are none.
-    #[doc(hidden)]
     pub fn and<'a>(
         self,
         beside: impl IntoIterator<Item = (Hash, &'a v1::LotteryState)>,

@@ -84,7 +84,6 @@ pub fn response_period_is_over(
 }
 
 /// How far the states of a lottery's prizes can differ from the draw.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum PrizeChanges {
     /// Not at all: the map has no state of a prize.
@@ -97,7 +96,6 @@ pub enum PrizeChanges {
 
 /// What can have happened to the prizes of the current attempt, by the lottery's whole state. Readers
 /// ask this first, because the state of each prize takes a proof.
-#[doc(hidden)]
 pub fn possible_changes(lottery: &v1::LotteryState) -> PrizeChanges {
     let Some(rules) = &lottery.rules else {
         return PrizeChanges::Anything;

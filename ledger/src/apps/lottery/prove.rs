@@ -44,7 +44,6 @@ pub fn prove_applicant(
 }
 
 /// Like [`prove_applicant`], for a node, which can `prove` keys of the map from its cache.
-#[doc(hidden)]
 pub fn prove_applicant_with(
     state: &dyn StateRead,
     prove: &dyn Fn(&Hash) -> Result<v1::MapProof, StateError>,

@@ -138,7 +138,6 @@ pub fn seed_begins(lottery: &v1::LotteryState) -> Option<u64> {
 }
 
 /// The time in which contributors have to act.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Window {
     /// When it opens.
@@ -150,7 +149,6 @@ pub struct Window {
 }
 
 /// The entry that fixes a [`Window`].
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Opener {
     /// The freeze of the roster.
@@ -160,7 +158,6 @@ pub enum Opener {
 }
 
 /// The window for contributions to this attempt. `None` once it has closed.
-#[doc(hidden)]
 pub fn window(lottery: &v1::LotteryState, now_ms: u64) -> Option<Window> {
     let rules = lottery.rules.as_ref()?;
     let (from_ms, after) = match lottery.stage() {
@@ -188,7 +185,6 @@ pub fn window(lottery: &v1::LotteryState, now_ms: u64) -> Option<Window> {
 }
 
 /// The contributors who have let the window of this attempt pass. Nobody before it has closed.
-#[doc(hidden)]
 pub fn absentees(lottery: &v1::LotteryState, now_ms: u64) -> Vec<&v1::Contributor> {
     let has_closed = match lottery.stage() {
         LotteryStage::Contributing => now_ms > lottery.contributions_close_ms,

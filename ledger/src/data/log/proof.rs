@@ -152,7 +152,6 @@ pub fn consistency_proof(
 
 impl TileCache {
     /// Like [`consistency_proof`] for the ledger's log, but uses and fills the cache.
-    #[doc(hidden)]
     pub fn consistency_proof(
         &self,
         state: &dyn StateRead,
@@ -361,7 +360,6 @@ impl TreeHash {
     /// Whether `path` proves that the new tree does not extend the old one: it is a valid
     /// consistency proof for another old root. A proof that is merely invalid shows nothing. If
     /// `old_size` is a power of two, the path omits the old root, and so cannot prove this.
-    #[doc(hidden)]
     pub fn refutes_consistency(
         self,
         old_size: u64,

@@ -64,13 +64,11 @@ impl MapCache {
     }
 
     /// The size with which proofs and changes of so many health codes with holders need no read.
-    #[doc(hidden)]
     pub fn bytes_needed(keys: u64) -> u64 {
         shard::bytes_needed(keys)
     }
 
     /// Removes all pages. After the state was replaced, they would only occupy the places of its own.
-    #[doc(hidden)]
     pub fn clear(&self) {
         self.shards()
             .for_each(|mut shard| *shard = Shard::default());

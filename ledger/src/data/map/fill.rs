@@ -11,14 +11,12 @@ use crate::hash::Hash;
 
 impl MapCache {
     /// Whether it holds the whole map, so that nothing is gained by reading ahead.
-    #[doc(hidden)]
     pub fn is_complete(&self) -> bool {
         self.progress.is_complete()
     }
 
     /// Loads the next 256th of the map with this root. Returns false instead if nothing is due. After an error, the
     /// next call goes on with the following part.
-    #[doc(hidden)]
     pub fn fill(&self, state: &dyn StateRead, root: &Hash) -> Result<bool, StateError> {
         self.reclaim(root);
         let is_free = self.keeps_buckets() && !self.is_lent();

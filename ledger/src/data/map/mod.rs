@@ -34,7 +34,6 @@ pub(crate) use read::decode;
 pub(crate) use read::in_order;
 pub use read::{get, get_many, message};
 pub use trie::update;
-#[doc(hidden)]
 pub use {read::approximate_len, upper::UpperPage};
 
 use crate::data::keyspace;

@@ -102,7 +102,6 @@ impl MapCache {
     }
 
     /// Reads values into the cache ahead of their use, unless it has all or keeps none.
-    #[doc(hidden)]
     pub fn prefetch(
         &self,
         state: &dyn StateRead,

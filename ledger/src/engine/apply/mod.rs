@@ -35,7 +35,6 @@ use crate::runtime::rejection::Decided;
 use crate::runtime::rule::{self, AuthenticatedEntry};
 use crate::runtime::{allowance, idempotency, signers};
 
-#[doc(hidden)]
 pub use crate::runtime::ctx::RuleCaches;
 pub use crate::runtime::ctx::{Awaited, Caches};
 pub use crate::runtime::rejection::Rejection;

@@ -110,7 +110,6 @@ impl Proposal {
     }
 
     /// Keys of the map that its rules, or those of later blocks, will probably read.
-    #[doc(hidden)]
     pub fn keys_to_read(&self) -> Vec<Hash> {
         let keys = |entry: &Admitted| {
             let kind = kinds::of(entry.envelope.kind())?;

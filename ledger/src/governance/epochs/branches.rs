@@ -9,7 +9,6 @@ use crate::chain;
 
 impl Epochs {
     /// Whether this header, or one of these changes, has other members for a known epoch.
-    #[doc(hidden)]
     pub fn differs_from(&self, header: Option<&v1::Header>, changes: &[v1::EpochChange]) -> bool {
         let mut sets = changes
             .iter()
@@ -22,7 +21,6 @@ impl Epochs {
     }
 
     /// The newest restart.
-    #[doc(hidden)]
     pub fn last_restart(&self) -> Option<v1::MembershipRestart> {
         restarts_in(&self.changes).next_back()
     }
@@ -30,7 +28,6 @@ impl Epochs {
     /// If a restart among these epochs has dropped some of `other`: the last epoch and the last block that both
     /// have. Of restarts that drop each other, the later one counts. Two different changes without a restart are a
     /// fork, and neither counts.
-    #[doc(hidden)]
     pub fn abandons(&self, other: &Epochs) -> Option<(u64, u64)> {
         let mut both = self.changes.iter().zip(&other.changes);
         let epoch = both.position(|(a, b)| a.next_members != b.next_members)? as u64;

@@ -11,8 +11,8 @@
 //! know only the genesis hash cannot.
 
 mod branches;
+mod membership;
 mod restart;
-mod standing;
 
 use cairn_proto::v1;
 
@@ -23,10 +23,9 @@ use crate::data::header;
 use crate::data::policy::{self, PolicyError};
 use crate::hash::Hash;
 
-#[doc(hidden)]
+pub use membership::{MembershipStatus, NodeKeys};
 pub use restart::RestartBase;
 pub use restart::{RestartError, body as restart_of};
-pub use standing::{NodeKeys, Standing};
 
 /// Why a membership change is rejected.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -13,7 +13,7 @@ use prost::Message;
 use serde_json::{Value, json};
 
 use crate::apps::health_codes::intake::{Journal, Said};
-use crate::apps::lottery::check::{Opening, Verdict as Standing};
+use crate::apps::lottery::check::{Opening, Verdict as ApplicantVerdict};
 use crate::apps::lottery::holder::Presented;
 use crate::apps::lottery::redemption_code::RedemptionCode;
 use crate::apps::lottery::roster::{self, Columns};
@@ -186,7 +186,7 @@ fn read_applicant(given: &Value) -> Value {
     };
     let (checked, checkpoint) = verify::applicant(&chain, &proof, Some(&opening)).unwrap();
     let standing = match checked.verdict {
-        Standing::Won {
+        ApplicantVerdict::Won {
             rank,
             batch,
             published,
@@ -199,13 +199,13 @@ fn read_applicant(given: &Value) -> Value {
             "choice_rank": checked.choice_rank,
             "unit": checked.place.unit,
         }),
-        Standing::Waiting { rank, place } => json!({
+        ApplicantVerdict::Waiting { rank, place } => json!({
             "verdict": "waiting",
             "tiers": checked.tiers,
             "rank": rank,
             "place": place,
         }),
-        Standing::Removed { at_ms } => json!({"verdict": "removed", "at_ms": at_ms}),
+        ApplicantVerdict::Removed { at_ms } => json!({"verdict": "removed", "at_ms": at_ms}),
         other => panic!("{other:?}"),
     };
     json!({

@@ -5,7 +5,7 @@
 //!
 //! - A health code's status: [`CodeFacts`], and [`ReleaseFacts`] for its release by check-ins.
 //! - A lottery: [`lottery()`]. An applicant: [`crate::apps::lottery::facts`], and [`PrizeFacts`] for the prize.
-//! - A register: whether an entry's value still holds (`ValueStanding`), and an author's [`Listing`].
+//! - A register: whether an entry's value still holds (`ValueStatus`), and an author's [`Listing`].
 //! - The time for which a proof file is read: [`ReadingTime`].
 //! - What a proof does not show: [`not_shown`].
 
@@ -19,8 +19,7 @@ mod time;
 pub use code::{CodeFacts, EffectiveStatus, SetBy};
 pub use lottery::{PrizeFacts, lottery};
 pub use not_shown::NotShown;
-#[doc(hidden)]
-pub use register::{AUTHOR_REVOKED, ValueStanding};
+pub use register::{AUTHOR_REVOKED, ValueStatus};
 pub use register::{Listing, RestsOn};
 pub use release::ReleaseFacts;
 pub use time::ReadingTime;

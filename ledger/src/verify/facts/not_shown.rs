@@ -4,7 +4,7 @@ use std::fmt;
 
 use cairn_proto::v1::EntryKind;
 
-use super::ValueStanding;
+use super::ValueStatus;
 use crate::apps::health_codes::code;
 use crate::apps::lottery::caveat::Caveat;
 use crate::apps::lottery::facts::{ApplicantFacts, LotteryFacts};
@@ -34,7 +34,6 @@ pub enum NotShown {
     /// The versions under a name before those in the proof.
     EarlierVersions,
     /// That the value in an entry is still the latest one of its name.
-    #[doc(hidden)]
     LaterVersions,
     /// When a health code was renewed, and whether it had expired before.
     Renewals,
@@ -104,7 +103,7 @@ pub fn of_checkpoint() -> Vec<NotShown> {
 
 /// What the receipt of an entry of this kind does not show.
 pub fn of_receipt(kind: EntryKind, has_body: bool) -> Vec<NotShown> {
-    let later = ValueStanding::of(kind, 0, None).map(|_| NotShown::LaterVersions);
+    let later = ValueStatus::of(kind, 0, None).map(|_| NotShown::LaterVersions);
     let others = and((!has_body).then_some(NotShown::Body));
     later.into_iter().chain(others).collect()
 }

@@ -14,7 +14,7 @@ pub const AUTHOR_REVOKED: &str = "this author's key is revoked, so nobody keeps 
 
 /// Whether the value in a recorded entry still holds. Whoever shows such a value says this first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum ValueStanding {
+pub enum ValueStatus {
     /// It is proven to be the latest version of its name.
     Latest,
     /// The version with this number is proven to have replaced it.
@@ -23,39 +23,37 @@ pub enum ValueStanding {
     MayBeReplaced,
 }
 
-impl ValueStanding {
+impl ValueStatus {
     /// The standing of the entry at this leaf, or `None` if it puts no value. `latest` is the proven latest state
     /// under the entry's subject, if the reader has asked for it.
     pub fn of(kind: EntryKind, leaf_index: u64, latest: Option<&v1::KvState>) -> Option<Self> {
         (kind == EntryKind::NamedValue).then_some(match latest {
-            Some(latest) if latest.leaf_index == leaf_index => ValueStanding::Latest,
-            Some(latest) if latest.leaf_index > leaf_index => {
-                ValueStanding::Replaced(latest.version)
-            }
+            Some(latest) if latest.leaf_index == leaf_index => ValueStatus::Latest,
+            Some(latest) if latest.leaf_index > leaf_index => ValueStatus::Replaced(latest.version),
             // An earlier version is the answer of a node that is behind.
-            _ => ValueStanding::MayBeReplaced,
+            _ => ValueStatus::MayBeReplaced,
         })
     }
 
     /// The name for programs.
     pub fn key(self) -> &'static str {
         match self {
-            ValueStanding::Latest => "latest",
-            ValueStanding::Replaced(_) => "replaced",
-            ValueStanding::MayBeReplaced => "may-be-replaced",
+            ValueStatus::Latest => "latest",
+            ValueStatus::Replaced(_) => "replaced",
+            ValueStatus::MayBeReplaced => "may-be-replaced",
         }
     }
 }
 
-impl fmt::Display for ValueStanding {
+impl fmt::Display for ValueStatus {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            ValueStanding::Latest => f.write_str("this is the latest version of its name"),
-            ValueStanding::Replaced(version) => write!(
+            ValueStatus::Latest => f.write_str("this is the latest version of its name"),
+            ValueStatus::Replaced(version) => write!(
                 f,
                 "this value no longer holds: version {version} has replaced it"
             ),
-            ValueStanding::MayBeReplaced => f.write_str(
+            ValueStatus::MayBeReplaced => f.write_str(
                 "this value may no longer hold: a later version, such as a revocation, may have replaced it",
             ),
         }
@@ -113,7 +111,6 @@ impl RestsOn {
 
 impl Listing {
     /// A listing without names.
-    #[doc(hidden)]
     pub fn new(id: Bytes, author: v1::Author, prefix: &str) -> Listing {
         Listing {
             author: id,
@@ -130,7 +127,6 @@ impl Listing {
     }
 
     /// Adds the latest version of one of the author's names.
-    #[doc(hidden)]
     pub fn add(&mut self, latest: Version) {
         match latest.content {
             Content::Withheld => self.withheld += 1,

@@ -18,14 +18,12 @@
 mod blocks;
 mod cursor;
 mod history;
-#[doc(hidden)]
 pub mod indexes;
 mod plan;
 mod tally;
 mod tiles;
 
 pub use plan::Checked;
-#[doc(hidden)]
 pub use {plan::Plan, tally::Tally};
 
 use crate::chain::Chain;

@@ -8,7 +8,6 @@ pub struct Tally {
     /// Whether a body was erased.
     pub has_erased: bool,
     /// By kind, the height of the first erased body that is still there.
-    #[doc(hidden)]
     pub unswept: BTreeMap<i32, u64>,
     pub(super) parts: usize,
     pub(super) entries: u64,

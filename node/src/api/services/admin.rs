@@ -6,7 +6,7 @@ use std::time::Duration;
 use cairn_consensus::recovery::backup::StageError;
 use cairn_consensus::{CompactError, Core, ErasureStep, InitError, Lag, Quorum, SelfRepair};
 use cairn_ledger::chain::{Chain, NEWEST_RULES};
-use cairn_ledger::governance::epochs::Standing;
+use cairn_ledger::governance::epochs::MembershipStatus;
 use cairn_proto::v1;
 use cairn_proto::v1::admin_service_server::AdminService;
 use cairn_proto::v1::maintenance_service_server::MaintenanceService;
@@ -72,11 +72,11 @@ impl AdminApi {
         };
         // 0 before anything is certified.
         let tree_size = Reader::newest(&self.core).map_or(0, |r| r.header().tree_size);
-        let (standing, standing_height) = match self.core.standing() {
-            Standing::Member => (standing::MEMBER, 0),
-            Standing::NotListed => (standing::JOINING, 0),
-            Standing::Removed { height } => (standing::REMOVED, height),
-            Standing::KeysReplaced { height } => (standing::KEYS_REPLACED, height),
+        let (standing, standing_height) = match self.core.membership_status() {
+            MembershipStatus::Member => (standing::MEMBER, 0),
+            MembershipStatus::NotListed => (standing::JOINING, 0),
+            MembershipStatus::Removed { height } => (standing::REMOVED, height),
+            MembershipStatus::KeysReplaced { height } => (standing::KEYS_REPLACED, height),
         };
         let (erasing_for, erasure_step) = status.erasures.running.unzip();
         let (wrong_setting, listed_raft_id) = status.wrong_setting.unzip();

@@ -17,7 +17,7 @@ use crate::{log, member_sets};
 
 /// What a backup's certificate shows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Standing {
+pub enum BackupStatus {
     /// It does not certify this backup.
     Invalid,
     /// A restart has dropped its block.
@@ -29,7 +29,7 @@ pub enum Standing {
 #[derive(Debug, Clone)]
 pub struct Backup {
     pub manifest: Manifest,
-    pub standing: Standing,
+    pub standing: BackupStatus,
     /// Whose node made it, if that is known.
     pub institution: Option<String>,
 }
@@ -76,7 +76,7 @@ impl History {
         let present = found
             .backups
             .iter()
-            .filter(|it| proven(&epochs, &known, it) == Some(Standing::Present));
+            .filter(|it| proven(&epochs, &known, it) == Some(BackupStatus::Present));
         let latest_ms = present.map(|it| it.header().timestamp_ms).max();
         let judge = |manifest: Manifest| {
             let header = manifest.header();
@@ -85,10 +85,10 @@ impl History {
                 .iter()
                 .any(|it| it.height <= header.height && it.timestamp_ms > header.timestamp_ms);
             let standing = match proven(&epochs, &known, &manifest) {
-                Some(Standing::Present) | None if is_overtaken => Standing::Abandoned,
+                Some(BackupStatus::Present) | None if is_overtaken => BackupStatus::Abandoned,
                 // Unknown members of the present history would come after all known ones.
-                None if Some(header.timestamp_ms) < latest_ms => Standing::Abandoned,
-                standing => standing.unwrap_or(Standing::Present),
+                None if Some(header.timestamp_ms) < latest_ms => BackupStatus::Abandoned,
+                standing => standing.unwrap_or(BackupStatus::Present),
             };
             let own_history = [&epochs]
                 .into_iter()
@@ -108,7 +108,9 @@ impl History {
         backups.sort_by_key(|it| (it.standing, it.manifest.height, it.manifest.made_ms));
         History {
             has_damage: !found.damaged.is_empty()
-                || backups.iter().any(|it| it.standing == Standing::Invalid),
+                || backups
+                    .iter()
+                    .any(|it| it.standing == BackupStatus::Invalid),
             epochs,
             backups,
             is_complete: found.unreadable.is_empty(),
@@ -136,28 +138,30 @@ impl History {
         let next = restart.next_members.as_ref()?;
         let hash = cairn_ledger::chain::members_hash(next);
         let follows = |it: &Backup| {
-            it.standing == Standing::Present && it.manifest.header().members_hash == hash.0[..]
+            it.standing == BackupStatus::Present && it.manifest.header().members_hash == hash.0[..]
         };
         // Other members may have restarted already.
         let is_done = self.epochs.set(next.epoch) == Some(next) || self.backups.iter().any(follows);
         let is_dropped = |it: &&Backup| match it.standing {
-            Standing::Present => {
+            BackupStatus::Present => {
                 !is_done
                     && (it.manifest.height > restart.base_height
-                        || base.is_some_and(|base| base.standing != Standing::Present))
+                        || base.is_some_and(|base| base.standing != BackupStatus::Present))
             }
-            Standing::Abandoned | Standing::Invalid => false,
+            BackupStatus::Abandoned | BackupStatus::Invalid => false,
         };
         self.backups.iter().rfind(is_dropped).map(|it| &it.manifest)
     }
 }
 
 /// The standing that the members of the `present` history, and all `known` ones, prove.
-fn proven(present: &Epochs, known: &[Epochs], manifest: &Manifest) -> Option<Standing> {
+fn proven(present: &Epochs, known: &[Epochs], manifest: &Manifest) -> Option<BackupStatus> {
     let certificate = manifest.certificate().unwrap_or_default();
     match present.certify(&certificate) {
-        Ok(certified) if certified.header().height == manifest.height => Some(Standing::Present),
-        Err(CertifyError::Abandoned { .. }) => Some(Standing::Abandoned),
+        Ok(certified) if certified.header().height == manifest.height => {
+            Some(BackupStatus::Present)
+        }
+        Err(CertifyError::Abandoned { .. }) => Some(BackupStatus::Abandoned),
         Err(CertifyError::UnknownEpoch { .. } | CertifyError::WrongMembers { .. }) => {
             let is_before = present
                 .last_restart()
@@ -165,8 +169,8 @@ fn proven(present: &Epochs, known: &[Epochs], manifest: &Manifest) -> Option<Sta
             let is_dropped = known
                 .iter()
                 .any(|it| present.abandons(it).is_some() && it.certify(&certificate).is_ok());
-            (is_before || is_dropped).then_some(Standing::Abandoned)
+            (is_before || is_dropped).then_some(BackupStatus::Abandoned)
         }
-        _ => Some(Standing::Invalid),
+        _ => Some(BackupStatus::Invalid),
     }
 }

@@ -18,7 +18,7 @@ use cairn_storage::database_versions::RESTORE_FOLDER;
 use cairn_storage::rocks::{self, StoppedState};
 use cairn_storage::{DamagedLog, LogError, Memory, StateStore};
 
-use super::history::Standing;
+use super::history::BackupStatus;
 use super::restore::adopt;
 use super::source::Source;
 use super::store::Store;
@@ -184,7 +184,7 @@ async fn from_backup(
     let (store, history) = source.open(&chain, data).await?;
     let backup = source.choose(&history, None)?;
     ensure!(
-        backup.standing == Standing::Present,
+        backup.standing == BackupStatus::Present,
         "this node cannot continue from that backup: leave out --at"
     );
     let (part, height) = (

@@ -9,7 +9,7 @@ use std::path::Path;
 use anyhow::ensure;
 use indicatif::HumanBytes;
 
-use super::history::{Backup, History, Standing};
+use super::history::{Backup, BackupStatus, History};
 use super::manifest::Manifest;
 use super::store::Store;
 use crate::disk::last_runs;
@@ -135,7 +135,7 @@ impl Retention {
             let stays = *place == 0
                 || (is_only_copy && !self.include_former)
                 || (it.member, it.height) == (new.member, new.height)
-                || (backup.standing == Standing::Present && Some(it.height) == verified);
+                || (backup.standing == BackupStatus::Present && Some(it.height) == verified);
             // No checksum covers the first of these times.
             let made_ms = it.made_ms.max(it.header().timestamp_ms);
             let is_old = |days| new.made_ms.saturating_sub(made_ms) > u64::from(days) * DAY_MS;
@@ -156,7 +156,7 @@ impl Retention {
 fn highest_abandoned<'a>(own: &[&'a Backup]) -> BTreeMap<u64, &'a Manifest> {
     let abandoned = own
         .iter()
-        .filter(|backup| backup.standing == Standing::Abandoned);
+        .filter(|backup| backup.standing == BackupStatus::Abandoned);
     abandoned
         .map(|backup| (backup.manifest.member, &backup.manifest))
         .collect()
@@ -172,7 +172,7 @@ mod tests {
     fn keep_neither_counts_nor_deletes_backups_of_former_numbers() {
         let all = [(1, 10), (4, 20), (4, 30), (1, 35), (4, 40)].map(|(member, height)| Backup {
             manifest: Manifest::new(&Hash::ZERO, member, height, height * DAY_MS),
-            standing: Standing::Present,
+            standing: BackupStatus::Present,
             institution: None,
         });
         for (keep_days, expected) in [(None, &[20][..]), (Some(25), &[20, 10])] {
@@ -189,11 +189,11 @@ mod tests {
     #[test]
     fn the_highest_abandoned_backup_of_each_number_outlives_keep_days() {
         let all = [
-            (Standing::Abandoned, 1, 20),
-            (Standing::Abandoned, 4, 25),
-            (Standing::Abandoned, 1, 30),
-            (Standing::Present, 1, 10),
-            (Standing::Present, 7, 99),
+            (BackupStatus::Abandoned, 1, 20),
+            (BackupStatus::Abandoned, 4, 25),
+            (BackupStatus::Abandoned, 1, 30),
+            (BackupStatus::Present, 1, 10),
+            (BackupStatus::Present, 7, 99),
         ];
         let all = all.map(|(standing, member, height)| Backup {
             manifest: Manifest::new(&Hash::ZERO, member, height, height * DAY_MS),
@@ -215,11 +215,11 @@ mod tests {
     #[test]
     fn the_new_the_best_and_the_verified_backup_stay_whatever_their_age() {
         let all = [
-            (Standing::Abandoned, 1, 90, 38),
-            (Standing::Present, 1, 10, 1),
-            (Standing::Present, 1, 20, 2),
-            (Standing::Present, 4, 25, 40),
-            (Standing::Present, 1, 30, 3),
+            (BackupStatus::Abandoned, 1, 90, 38),
+            (BackupStatus::Present, 1, 10, 1),
+            (BackupStatus::Present, 1, 20, 2),
+            (BackupStatus::Present, 4, 25, 40),
+            (BackupStatus::Present, 1, 30, 3),
         ];
         let all = all.map(|(standing, member, height, day)| Backup {
             manifest: Manifest::new(&Hash::ZERO, member, height, day * DAY_MS),

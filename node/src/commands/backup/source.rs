@@ -13,7 +13,7 @@ use cairn_ledger::governance::epochs;
 use cairn_proto::v1;
 
 use super::date;
-use super::history::{Backup, History, Standing};
+use super::history::{Backup, BackupStatus, History};
 use super::manifest::Manifest;
 use super::store::Store;
 use crate::log;
@@ -112,7 +112,7 @@ impl Source {
     ) -> anyhow::Result<&'a Backup> {
         let named = history.backups.iter().filter(|it| self.is_by_member(it));
         let usable = named.clone().filter(|it| {
-            self.at.map_or(it.standing == Standing::Present, |at| {
+            self.at.map_or(it.standing == BackupStatus::Present, |at| {
                 it.manifest.height == at
             })
         });
@@ -158,11 +158,11 @@ fn readable(history: &History) -> &'static str {
 }
 
 /// What is wrong with a backup.
-pub(super) fn remark(standing: Standing) -> Option<&'static str> {
+pub(super) fn remark(standing: BackupStatus) -> Option<&'static str> {
     match standing {
-        Standing::Present => None,
-        Standing::Abandoned => Some("abandoned by a disaster recovery"),
-        Standing::Invalid => Some("its certificate is damaged"),
+        BackupStatus::Present => None,
+        BackupStatus::Abandoned => Some("abandoned by a disaster recovery"),
+        BackupStatus::Invalid => Some("its certificate is damaged"),
     }
 }
 

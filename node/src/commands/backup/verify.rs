@@ -15,7 +15,7 @@ use cairn_storage::{DiskError, Memory, RocksDatabaseVersions, wait_until_closed}
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 use indicatif::HumanBytes;
 
-use super::history::{Backup, History, Standing};
+use super::history::{Backup, BackupStatus, History};
 use super::manifest::Manifest;
 use super::source::{self, Source};
 use super::store::Store;
@@ -57,7 +57,7 @@ pub async fn show(
     if source.at.is_none() && restart.is_none() {
         let member = source.member.unwrap_or(me);
         let is_invalid = |it: &Backup| {
-            it.standing == Standing::Invalid
+            it.standing == BackupStatus::Invalid
                 && it.manifest.member == member
                 && it.manifest.height >= manifest.height
         };
@@ -77,7 +77,7 @@ pub async fn show(
     let own = history
         .backups
         .iter()
-        .filter(|it| it.manifest.member == me && it.standing != Standing::Abandoned);
+        .filter(|it| it.manifest.member == me && it.standing != BackupStatus::Abandoned);
     if manifest.member == me && own.map(|it| it.manifest.height).max() == Some(manifest.height) {
         last_runs::record_verification(&config.data, SystemClock.now_ms(), manifest.height)?;
     }

@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 use anyhow::{bail, ensure};
 use cairn_consensus::Core;
 use cairn_consensus::recovery::lost_disk::{self, Recovery};
-use cairn_ledger::governance::epochs::{Epochs, Standing};
+use cairn_ledger::governance::epochs::{Epochs, MembershipStatus};
 use cairn_storage::wait_until_closed;
 
 use super::backup;
@@ -59,7 +59,7 @@ struct Outcome {
     /// Whether the member has caught up. Otherwise the members have ended its keys before.
     is_recovered: bool,
     epochs: Epochs,
-    standing: Standing,
+    standing: MembershipStatus,
     still_votes: bool,
 }
 
@@ -136,7 +136,9 @@ fn lock(config: &Config, setup: &Setup, raft_id: u64) -> anyhow::Result<DataFold
 fn check(setup: &mut Setup, changes: &[cairn_proto::v1::EpochChange]) -> anyhow::Result<()> {
     setup.learn(changes);
     setup.check()?;
-    Ok(setup.refusal(setup.standing()).map_or(Ok(()), Err)?)
+    Ok(setup
+        .refusal(setup.membership_status())
+        .map_or(Ok(()), Err)?)
 }
 
 /// Asks the members which number and which of the installed keys this node has. If they are not reached, the
@@ -162,7 +164,8 @@ fn wait_for_conditions(setup: &mut Setup, progress: &mut Progress) -> anyhow::Re
         let node = setup.node_keys();
         let judge = |it: &Answers| lost_disk::missing_answers(&it.epochs, &node, &it.by_member);
         let answers = setup.ask_members(progress.round(), |answers| {
-            answers.epochs.standing(&node).has_ended() || !matches!(judge(answers), Ok(Some(_)))
+            answers.epochs.membership_status(&node).has_ended()
+                || !matches!(judge(answers), Ok(Some(_)))
         })?;
         check(setup, answers.epochs.changes_after(0))?;
         if setup.node_keys() != node {
@@ -188,7 +191,7 @@ fn wait(core: &Core, peers: &Peers, progress: &mut Progress) -> anyhow::Result<O
             bail!(reason);
         }
         match status.recovery {
-            Some(recovery) if !core.standing().has_ended() => progress.report(|| {
+            Some(recovery) if !core.membership_status().has_ended() => progress.report(|| {
                 let mut line = describe(&recovery, peers, status.transfer.as_deref());
                 if status.peers.iter().all(|peer| !peer.connected) {
                     line = format!("{line}; {NAME_A_NODE}");
@@ -207,7 +210,7 @@ fn wait(core: &Core, peers: &Peers, progress: &mut Progress) -> anyhow::Result<O
         height: core.status().applied_height,
         is_recovered,
         epochs: Epochs::clone(&core.epochs().borrow()),
-        standing: core.standing(),
+        standing: core.membership_status(),
         still_votes: core.still_votes(),
     })
 }
@@ -218,10 +221,11 @@ async fn finish_change(core: &Core) {
     while core.waiting_epoch().is_some() {
         tokio::time::sleep(POLL_INTERVAL).await;
     }
-    if core.standing().has_ended() {
+    if core.membership_status().has_ended() {
         core.wait_until_change_is_delivered().await;
     }
-    while matches!(core.standing(), Standing::Removed { .. }) && core.still_votes() {
+    while matches!(core.membership_status(), MembershipStatus::Removed { .. }) && core.still_votes()
+    {
         tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
@@ -244,11 +248,11 @@ fn report(setup: &Setup, outcome: &Outcome) -> anyhow::Result<()> {
         bail!("the recovery is not finished, because {refusal}");
     }
     let (result, next) = match outcome.standing {
-        Standing::Member | Standing::NotListed => (
+        MembershipStatus::Member | MembershipStatus::NotListed => (
             "may vote and cosign again".to_owned(),
             "start the node as usual".to_owned(),
         ),
-        Standing::KeysReplaced { height } => (
+        MembershipStatus::KeysReplaced { height } => (
             format!("the members replaced its keys in block {height}"),
             if has_keys {
                 "start the node, which switches to its next keys".to_owned()
@@ -257,7 +261,7 @@ fn report(setup: &Setup, outcome: &Outcome) -> anyhow::Result<()> {
                 format!("install the new key files in {}, and then start the node", next.display())
             },
         ),
-        Standing::Removed { height } => (
+        MembershipStatus::Removed { height } => (
             format!("the members removed it in block {height}"),
             if outcome.still_votes {
                 "the others may still need its vote: run the node only until its status says to stop it"

@@ -8,7 +8,6 @@ use std::fmt;
 use serde::de::DeserializeOwned;
 
 /// Why a text is not TOML, or has a key that is unknown, missing or malformed.
-#[doc(hidden)]
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Mistake {
     /// Line, column and key, as far as they are known.
@@ -29,7 +28,6 @@ impl fmt::Display for Mistake {
 impl std::error::Error for Mistake {}
 
 /// Parses a text from [`read_toml`](super::read_toml).
-#[doc(hidden)]
 pub fn parse_toml<T: DeserializeOwned>(text: &str) -> Result<T, Mistake> {
     toml::from_str(text).map_err(|mut error| {
         let before = error.span().and_then(|span| text.get(..span.start));

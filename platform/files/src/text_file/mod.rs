@@ -20,10 +20,8 @@ use std::path::{Path, PathBuf};
 pub use encoding_rs::Encoding;
 
 pub use self::encoding::decode;
-#[doc(hidden)]
 pub use self::mistake::{Mistake, parse_toml};
 pub use self::pasted::{pem, toml};
-#[doc(hidden)]
 pub use self::secret::{SEARCHED_FOR_KEYS, line_with_key, refuse_key_in_arguments};
 
 /// Maximum size of a file, in bytes. A larger one was named by mistake, and might fill the memory.
@@ -55,7 +53,6 @@ pub enum Flaw {
         meant: char,
     },
     /// It has a secret key, and should be something else.
-    #[doc(hidden)]
     SecretKey {
         /// Its line, counted from 1.
         line: usize,
@@ -64,7 +61,6 @@ pub enum Flaw {
 
 impl Flaw {
     /// Fails if these bytes have a secret key.
-    #[doc(hidden)]
     pub fn refuse_key(bytes: &[u8]) -> Result<(), Flaw> {
         line_with_key(bytes).map_or(Ok(()), |line| Err(Flaw::SecretKey { line }))
     }

@@ -5,12 +5,10 @@
 use std::ffi::{OsStr, OsString};
 
 /// How many bytes at the beginning of a file are searched. A TLS key may follow its certificates.
-#[doc(hidden)]
 pub const SEARCHED_FOR_KEYS: usize = 64 << 10;
 
 /// The first line, counted from 1, that has one of Cairn's secret keys or begins a private key in PEM.
 /// Comments do not count, because no program reads them.
-#[doc(hidden)]
 pub fn line_with_key(bytes: &[u8]) -> Option<usize> {
     // Keys are ASCII in every encoding: in UTF-16, every second byte is zero.
     let beginning = bytes.iter().take(SEARCHED_FOR_KEYS);
@@ -23,7 +21,6 @@ pub fn line_with_key(bytes: &[u8]) -> Option<usize> {
 
 /// Fails if a program's arguments, or the values of its variables, have a key where the name of its file belongs.
 /// Messages quote arguments.
-#[doc(hidden)]
 pub fn refuse_key_in_arguments(arguments: &[OsString]) -> Result<(), &'static str> {
     // Without quotation marks, a shell splits a key into words.
     let joined = arguments.join(OsStr::new(" "));

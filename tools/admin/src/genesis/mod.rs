@@ -7,7 +7,6 @@
 //! - `own_cards`: whether a genesis has an institution as its cards say.
 
 mod or_none;
-#[doc(hidden)]
 pub mod own_cards;
 mod plan;
 

@@ -12,18 +12,14 @@
 //! - `prepared`: makes or withdraws a prepared change.
 //! - `recovery`: restarts; `restart_review`: who may sign one, and what it drops; `status`: who takes part.
 
-#[doc(hidden)]
 pub mod granter_review;
 pub mod granters;
-#[doc(hidden)]
 pub mod losses;
-#[doc(hidden)]
 pub mod old_keys;
 mod plan;
 pub mod prepared;
 mod proposal;
 pub mod recovery;
-#[doc(hidden)]
 pub mod restart_review;
 pub mod review;
 pub mod setup;
@@ -42,7 +38,6 @@ use cairn_proto::v1;
 
 use crate::{card, toml_file};
 use plan::Plan;
-#[doc(hidden)]
 pub use proposal::proposal;
 
 /// A change that an institution wants to propose.

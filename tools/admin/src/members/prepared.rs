@@ -26,7 +26,6 @@ pub struct Ended {
     /// What the change was.
     pub changes: Vec<Bilingual>,
     /// What the keys can still do that it has dropped.
-    #[doc(hidden)]
     pub old_keys: Vec<Bilingual>,
 }
 

@@ -22,10 +22,8 @@ pub struct Review {
     /// Why the ledger would stop. The leader refuses the change as long as that is so.
     pub warning: Option<Bilingual>,
     /// That any failure would stop the ledger until the new nodes run. The leader accepts such a change.
-    #[doc(hidden)]
     pub risk: Option<Bilingual>,
     /// The digits that a signer compares with each new member.
-    #[doc(hidden)]
     pub calls: Vec<Bilingual>,
 }
 

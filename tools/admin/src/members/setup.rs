@@ -72,7 +72,6 @@ impl Joining {
     }
 
     /// For a node that starts only after the members have prepared or made its change.
-    #[doc(hidden)]
     pub fn without_number(chain: &Chain) -> Joining {
         Joining {
             raft_id: 0,
@@ -87,7 +86,6 @@ pub fn init(member: NewMember, joining: Option<&Joining>, out: &Path) -> Result<
 }
 
 /// The key files of a further author.
-#[doc(hidden)]
 #[derive(Debug, Serialize)]
 pub struct AuthorKeys {
     /// Its role.
@@ -103,7 +101,6 @@ pub struct AuthorKeys {
 }
 
 /// Like [`init`], with a further author for each of the `roles`.
-#[doc(hidden)]
 pub fn init_with_authors(
     member: NewMember,
     roles: &[Role],

@@ -16,8 +16,7 @@ use cairn_proto::v1;
 
 /// An authority and a period, in milliseconds since 1970.
 #[derive(Debug, Clone, Copy)]
-#[doc(alias = "Query")]
-pub struct Asked {
+pub struct Query {
     /// The authority's id.
     pub authority: Hash,
     /// Start of the period.
@@ -42,14 +41,14 @@ pub struct Acts {
 
 /// Fetches all acts of the period, up to the newest block. Fails if the period is empty, or the id is no
 /// authority's: an empty list would then be taken for the answer.
-pub async fn all(session: &Session, asked: &Asked) -> Result<Acts, Failure> {
+pub async fn all(session: &Session, asked: &Query) -> Result<Acts, Failure> {
     Ok(proven(session, asked).await?.0)
 }
 
 /// Like [`all`], with the checkpoint that proves the end of the list.
 pub async fn proven(
     session: &Session,
-    asked: &Asked,
+    asked: &Query,
 ) -> Result<(Acts, CertifiedCheckpoint), Failure> {
     check_period(asked)?;
     let mut found = Acts {
@@ -77,7 +76,7 @@ pub async fn proven(
     }
 }
 
-fn check_period(asked: &Asked) -> Result<(), Failure> {
+fn check_period(asked: &Query) -> Result<(), Failure> {
     match asked.to_ms.filter(|to_ms| *to_ms <= asked.from_ms) {
         None => Ok(()),
         Some(to_ms) => Err(Failure::usage(format!(
@@ -121,7 +120,7 @@ async fn check_authority(session: &Session, id: &Hash) -> Result<(), Failure> {
 /// Fetches the part that begins at `from_ms`, with its checkpoint if it is the last.
 async fn part(
     session: &Session,
-    asked: &Asked,
+    asked: &Query,
     from_ms: u64,
 ) -> Result<(Acts, Option<CertifiedCheckpoint>), Failure> {
     let request = v1::ListOrdersRequest {

@@ -47,7 +47,6 @@ pub async fn history(session: &Session, code: &Hash) -> Result<History, Failure>
 }
 
 /// Like [`history`], with the proof file of all states.
-#[doc(hidden)]
 pub async fn with_file(
     session: &Session,
     code: &Hash,

@@ -13,8 +13,7 @@ use cairn_proto::v1;
 
 /// A mandate, also if it was revoked, as proven by the map.
 #[derive(Debug)]
-#[doc(alias = "MandateStatus")]
-pub struct Standing {
+pub struct MandateStatus {
     /// The mandate. None if there never was one.
     pub mandate: Option<v1::MandateState>,
     /// The region's rule, if it has one.
@@ -28,10 +27,10 @@ pub async fn mandate(
     session: &Session,
     authority: &Hash,
     region: &str,
-) -> Result<Standing, Failure> {
+) -> Result<MandateStatus, Failure> {
     let key = mandate_key(authority.as_bytes(), region);
     let (mandate, checkpoint) = session.proven_message(MANDATE_NAMESPACE, &key).await?;
-    Ok(Standing {
+    Ok(MandateStatus {
         mandate,
         rule: region_rule(session, region).await?,
         checkpoint,

@@ -114,7 +114,7 @@ async fn acts_since(
         else {
             continue;
         };
-        let asked = acts::Asked {
+        let asked = acts::Query {
             authority,
             from_ms: issued.valid_from_ms,
             to_ms: None,

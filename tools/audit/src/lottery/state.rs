@@ -201,8 +201,7 @@ impl Proven {
     }
 
     /// The beacon in words, with the round once it is pinned. None in a closed lottery.
-    #[doc(alias = "describe_beacon")]
-    pub fn told_beacon(&self) -> Option<Beacon> {
+    pub fn describe_beacon(&self) -> Option<Beacon> {
         let round = self.state.beacon_round;
         self.beacon.as_ref().map(|beacon| Beacon::of(beacon, round))
     }

@@ -11,7 +11,7 @@ use cairn_keys::{Purpose, Secret};
 use cairn_ledger::data::inbox::{self, Content};
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry;
-use cairn_office::lottery::files::tag_files::{self, Of};
+use cairn_office::lottery::files::tag_files::{self, LotteryRef};
 use cairn_proto::v1::{self, DraftAction, EntryKind, Role};
 use serde_json::Value;
 use tonic::Code;
@@ -206,7 +206,7 @@ fn a_withdrawn_draft_is_not_signed_and_an_expired_one_is_renewed_once() {
 fn tags_travel_between_registrar_and_notary_and_lists_of_people_never_leave() {
     let lottery = Lottery::open(Ledger::current());
     let (lottery_id, live) = (lottery.id, Live::of(lottery.ledger));
-    let of = Of {
+    let of = LotteryRef {
         chain_id: live.ledger.chain.id,
         lottery_id,
     };

@@ -42,7 +42,7 @@ use axum::Router;
 use axum::extract::{Path, State};
 use axum::response::Response;
 use axum::routing::{get, post};
-use cairn_audit::code::acts::{self, Acts, Asked};
+use cairn_audit::code::acts::{self, Acts, Query};
 use cairn_audit::code::states;
 use cairn_client::drafts;
 use cairn_client::session::Session;
@@ -169,7 +169,7 @@ async fn of_authority(
 }
 
 async fn acts_of(session: &Session, authority: &[u8]) -> Result<Acts, DeskError> {
-    let query = Asked {
+    let query = Query {
         authority: Hash::from_slice(authority).unwrap_or_default(),
         from_ms: 0,
         to_ms: None,

@@ -360,7 +360,7 @@ impl<'a> Context<'a> {
                 format!("逐行核对一致：名单上的 {zh}都已登记，没有多出的。"),
                 format!("Every row agrees: all {en} are registered, and nobody else."),
             )),
-            _ => Err(Failure::failed(audited.findings.told())
+            _ => Err(Failure::failed(audited.findings.describe())
                 .during("the registered rows differ from the list")
                 .in_chinese(format!(
                     "核对不一致：{} 处。请不要签名锁定，并与登记单位核实。\n{}",

@@ -57,7 +57,7 @@ impl Doubt {
     }
 
     /// What is wrong, and behind a semicolon what to do.
-    pub fn told(&self) -> Bilingual {
+    pub fn describe(&self) -> Bilingual {
         match *self {
             Doubt::Swallowed(ref rows) => {
                 let (count, rows) = (rows.len(), quoted(rows));
@@ -100,9 +100,9 @@ impl Doubt {
         }
     }
 
-    /// Like [`Doubt::told`], for a line that nobody has confirmed.
+    /// Like [`Doubt::describe`], for a line that nobody has confirmed.
     pub fn asked(&self) -> Bilingual {
-        let Bilingual { zh, en } = self.told();
+        let Bilingual { zh, en } = self.describe();
         Bilingual::new(
             format!("{zh}。如果没有错，请确认这一行"),
             format!("{en}, or confirm the line"),

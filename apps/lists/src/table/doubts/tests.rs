@@ -272,7 +272,9 @@ fn swallowed_rows_are_named_first_among_short_ones_and_again_when_they_are_confi
 #[test]
 fn a_line_that_is_too_long_is_named() {
     let list = format!("id\n{}\n", "x".repeat(5 << 20));
-    let told = Table::from_bytes(list.as_bytes(), None).unwrap_err().told();
+    let told = Table::from_bytes(list.as_bytes(), None)
+        .unwrap_err()
+        .describe();
     assert!(
         told.en.contains("line 2 is longer") && told.zh.contains("第 2 行"),
         "{told:?}"

@@ -11,13 +11,10 @@
 mod changes;
 mod chunks;
 pub mod dry_run;
-#[doc(hidden)]
 pub mod effect;
-#[doc(hidden)]
 pub mod holding;
 pub mod left_out;
 mod outcome;
-#[doc(hidden)]
 pub mod overlap;
 mod resume_file;
 mod selection;
@@ -50,7 +47,6 @@ use resume_file::{OrderRequest, SignedOrder};
 use selection::Selection;
 
 pub use outcome::{Outcome, Rejection};
-#[doc(hidden)]
 pub use selection::present_ms;
 
 /// What to order.
@@ -337,7 +333,7 @@ impl Job<'_> {
             // A reviewed order has exactly the codes that its review has shown.
             for code in selection.left_out.iter().filter(|code| !code.is_allowed) {
                 let chinese = "这个决定会提前结束它的限制，而本单位的权限不允许；请删掉这一行";
-                problems.tell(code.line, || Bilingual::new(chinese, code.reason()));
+                problems.add_bilingual(code.line, || Bilingual::new(chinese, code.reason()));
             }
         }
         if !problems.is_empty() {
@@ -456,13 +452,11 @@ impl Job<'_> {
 }
 
 /// The id of the order in a resume file. None if there is no such file.
-#[doc(hidden)]
 pub fn signed_id(resume_file: &Path) -> Result<Option<Hash>, Failure> {
     Ok(SignedOrder::read(&file::lock(resume_file)?)?.map(|it| it.id()))
 }
 
 /// The codes of the order in a resume file, each with the sequence number that it expects. Empty if there is no file.
-#[doc(hidden)]
 pub fn signed_changes(resume_file: &Path) -> Result<Vec<([u8; 32], u64)>, Failure> {
     let signed = SignedOrder::read(&file::lock(resume_file)?)?;
     Ok(signed.map(|it| it.changes).unwrap_or_default())
@@ -470,7 +464,6 @@ pub fn signed_changes(resume_file: &Path) -> Result<Vec<([u8; 32], u64)>, Failur
 
 /// The codes of the order in a resume file that something else has changed since it was signed. While there is one,
 /// an order for all codes or none cannot take effect.
-#[doc(hidden)]
 pub async fn changed_since(
     session: &Session,
     resume_file: &Path,

@@ -24,7 +24,6 @@ use crate::code::{edition, listed};
 
 /// The time at which easing is judged: the earlier of this machine's and the latest certificate's. A clock that is
 /// ahead would otherwise take a restriction for lapsed.
-#[doc(hidden)]
 pub async fn present_ms(session: &Session) -> u64 {
     session.ledger_time_ms().await.min(system::now_ms())
 }
@@ -67,7 +66,6 @@ impl Selection {
 impl Order {
     /// What the order would do at `now_ms` ([`present_ms`]), under this mandate. Codes that were never issued, or belong to another region,
     /// are added to the problems.
-    #[doc(hidden)]
     pub async fn effect(
         &self,
         session: &Session,

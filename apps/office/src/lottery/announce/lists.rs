@@ -20,7 +20,7 @@ use cairn_proto::v1::{self, ChoiceResult, LotteryStage};
 use crate::lottery::queries::choices::{self, Turn};
 use crate::lottery::queries::list::facts;
 use crate::lottery::queries::public_list::PublicList;
-use crate::lottery::queries::standings::{self, Reach, Standing};
+use crate::lottery::queries::standings::{self, RankedRow, Reach};
 use crate::lottery::{own_list, told};
 use crate::print::paper::minute;
 use crate::print::titled_list::Value;
@@ -154,8 +154,8 @@ impl<'a> Lists<'a> {
         Ok(list)
     }
 
-    fn winners(&self, mut standings: Vec<Standing>) -> Table {
-        standings.retain(Standing::has_prize);
+    fn winners(&self, mut standings: Vec<RankedRow>) -> Table {
+        standings.retain(RankedRow::has_prize);
         // Those who moved up have no position, and choose last.
         standings.sort_by_key(|row| row.choice_position.unwrap_or(u64::MAX));
         let in_order = self.rules.order_of_choice;
@@ -165,7 +165,7 @@ impl<'a> Lists<'a> {
             self.pick("名次", "Rank"),
             self.pick("备注", "Remarks"),
         ];
-        let row = |row: &Standing| {
+        let row = |row: &RankedRow| {
             let position = in_order.then(|| self.position(row.choice_position));
             let remark = match row.verdict {
                 _ if row.place.objections_open > 0 => {
@@ -181,8 +181,8 @@ impl<'a> Lists<'a> {
         (self.header(position, behind), rows)
     }
 
-    fn waiting(&self, standings: Vec<Standing>) -> Table {
-        let row = |row: &Standing| {
+    fn waiting(&self, standings: Vec<RankedRow>) -> Table {
+        let row = |row: &RankedRow| {
             let winners = self.lottery.state.results.get(row.tier)?.winners;
             let position = row.rank.checked_sub(winners)? + 1;
             let status = terms::VERDICT.name(row.verdict.key());
@@ -254,7 +254,7 @@ impl<'a> Lists<'a> {
         position.map_or_else(|| text(self.pick("递补", "moved up")), Value::Number)
     }
 
-    fn tier(&self, row: &Standing) -> Value {
+    fn tier(&self, row: &RankedRow) -> Value {
         text(self.rules.tiers.get(row.tier).map_or("", |tier| &tier.name))
     }
 

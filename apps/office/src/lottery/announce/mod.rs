@@ -4,7 +4,6 @@
 //! - `links`: the office's list with the link of each receipt.
 //! - [`sms`]: the file for the office's own SMS service, with the numbers that `telephone` reads.
 
-#[doc(hidden)]
 pub mod links;
 pub mod lists;
 pub mod sms;

@@ -23,7 +23,7 @@ use cairn_proto::v1::{self, LotteryStage, PlaceStatus};
 use super::telephone::mobile;
 use crate::lottery::applicants::Applicants;
 use crate::lottery::own_list;
-use crate::lottery::queries::standings::{self, Reach, Standing};
+use crate::lottery::queries::standings::{self, RankedRow, Reach};
 use crate::lottery::told::where_to_redeem;
 use crate::print::paper::minute;
 
@@ -205,7 +205,7 @@ async fn results(
     };
     lottery.expect_result()?;
     let standings = standings::read(session, lottery, reach, progress).await?;
-    let standings: HashMap<u64, &Standing> = standings.iter().map(|it| (it.serial, it)).collect();
+    let standings: HashMap<u64, &RankedRow> = standings.iter().map(|it| (it.serial, it)).collect();
     let told = everybody.filter_map(|serial| {
         let standing = standings.get(&serial).copied();
         let is_recipient = match recipients {
@@ -240,7 +240,7 @@ fn without_result(state: &v1::LotteryState) -> Option<Bilingual> {
 }
 
 /// The result of a row. Without a standing, it is neither a winner nor on a waiting list.
-fn result(state: &v1::LotteryState, standing: Option<&Standing>) -> Bilingual {
+fn result(state: &v1::LotteryState, standing: Option<&RankedRow>) -> Bilingual {
     let position = standing.and_then(|standing| standing.choice_position);
     let mut told = match (standing.map(|standing| standing.verdict), position) {
         (Some(Verdict::Won { .. }), Some(position)) => Bilingual::new(

@@ -105,7 +105,7 @@ impl Columns {
         self.fields(cell, record, rules)
             .map_err(|error| match Instead::of(cell) {
                 // Such a row has no tier either.
-                Some(instead @ (Instead::Header | Instead::Title)) => instead.told().into(),
+                Some(instead @ (Instead::Header | Instead::Title)) => instead.describe().into(),
                 _ => error,
             })
     }

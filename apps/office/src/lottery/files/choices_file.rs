@@ -150,7 +150,7 @@ fn read_with_problems(
                 line: Some(line),
                 ..choice
             })),
-            Err(why) => problems.tell(line, || why),
+            Err(why) => problems.add_bilingual(line, || why),
         }
     }
     if offer.is_none() {
@@ -162,7 +162,6 @@ fn read_with_problems(
 }
 
 /// The table below the first row that names both columns, in whatever language.
-#[doc(hidden)]
 pub fn headed(table: Table) -> Table {
     let mut table = table.with_short_rows();
     for number in NUMBERS {

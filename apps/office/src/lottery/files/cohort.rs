@@ -125,9 +125,9 @@ impl Cohort {
                         cohort.push(&row);
                         cohort.lines.push(line);
                     }
-                    Err(_) if is_total => problems.tell(line, || TOTAL.into()),
+                    Err(_) if is_total => problems.add_bilingual(line, || TOTAL.into()),
                     Err(error) => {
-                        problems.tell(line, || error.what);
+                        problems.add_bilingual(line, || error.what);
                         has_numbers |= error.is_number;
                     }
                 }
@@ -165,8 +165,7 @@ impl Cohort {
     /// Reports values that are no identities, rows that probably name nobody, and people who are probably
     /// in the list twice with different spellings. Leaves out the first `settled` rows, which are registered, and the lines
     /// that somebody `confirmed`.
-    #[doc(alias = "report_suspicious_rows")]
-    pub fn note_doubts(
+    pub fn report_suspicious_rows(
         &self,
         rule: IdentityRule,
         settled: usize,
@@ -177,13 +176,13 @@ impl Cohort {
         let (unsure, refused): (Vec<&(usize, Instead)>, Vec<_>) =
             flawed.partition(|(_, instead)| instead.can_be_confirmed(rule));
         for (serial, instead) in refused {
-            problems.tell(self.lines[*serial], || instead.told());
+            problems.add_bilingual(self.lines[*serial], || instead.describe());
         }
         let mut doubtful = Vec::new();
         let mut doubt = |serial: usize, what: &dyn Fn() -> Bilingual| {
             let line = self.lines[serial];
             if serial >= settled && !confirmed.contains(&line) {
-                problems.tell(line, || {
+                problems.add_bilingual(line, || {
                     let Bilingual { zh, en } = what();
                     Bilingual::new(
                         format!("{zh}；如果确实是另一个人，请确认这一行"),
@@ -194,7 +193,7 @@ impl Cohort {
             }
         };
         for (serial, instead) in unsure {
-            doubt(*serial, &|| instead.told());
+            doubt(*serial, &|| instead.describe());
         }
         for serial in &self.totals {
             doubt(*serial, &|| TOTAL.into());
@@ -245,7 +244,7 @@ impl Cohort {
             .iter()
             .filter(|(_, it)| matches!(it, Instead::Lost(_)));
         let (serial, instead) = lost.next().filter(|(serial, _)| *serial < settled)?;
-        Some((self.lines[*serial], instead.told()))
+        Some((self.lines[*serial], instead.describe()))
     }
 
     /// Whether the last row is the number of the rows above it, which are not numbers.
@@ -377,7 +376,7 @@ impl Cohort {
         let rounded = |serial| spreadsheet::looks_rounded(self.identity(serial));
         if numbers().take(2).count() == 2 && numbers().all(rounded) {
             for serial in numbers() {
-                problems.tell(self.lines[serial], || spreadsheet::ROUNDED.into());
+                problems.add_bilingual(self.lines[serial], || spreadsheet::ROUNDED.into());
             }
         }
     }
@@ -388,7 +387,7 @@ impl Cohort {
             |(_, again): &(usize, usize)| !matches!(self.instead(*again), Some(Instead::Lost(_)));
         for (first, again) in repeats(&self.inner_tags).into_iter().filter(is_known) {
             let before = self.lines[first];
-            problems.tell(self.lines[again], || {
+            problems.add_bilingual(self.lines[again], || {
                 Bilingual::new(
                     format!("与第 {before} 行是同一个人；请删掉一行"),
                     format!("the same person as in line {before}"),
@@ -441,7 +440,7 @@ fn note_positions(
         return false;
     }
     for (number, line) in positions {
-        problems.tell(*line, || {
+        problems.add_bilingual(*line, || {
             let (zh, en) = (tiers.join("、"), tiers.join(", "));
             Bilingual::new(
                 format!("不清楚“{number}”指哪个组别，规则中有：{zh}；请写组别名称，或说明数字的含义"),
@@ -645,7 +644,7 @@ mod tests {
         let doubts = |csv: &str, settled: usize, confirmed: &[u64]| -> Vec<u64> {
             let (cohort, _) = self::read(csv, &names);
             let mut problems = Problems::default();
-            cohort.note_doubts(IdentityRule::Text, settled, confirmed, &mut problems);
+            cohort.report_suspicious_rows(IdentityRule::Text, settled, confirmed, &mut problems);
             problems.shown().iter().map(|(line, _)| *line).collect()
         };
         let total = "id,name\nC-1,a\nC-2,b\n合计,2\n";

@@ -52,7 +52,6 @@ impl Offer {
     }
 
     /// The table below the first row that names the column, in whatever language.
-    #[doc(hidden)]
     pub fn headed(mut table: Table) -> Table {
         for name in UNITS {
             table = table.headed(&[name]);
@@ -113,12 +112,14 @@ fn units_in(table: Table, problems: &mut Problems) -> Result<Vec<String>, TableE
     while let Some(line) = rows.next_row(&mut row)? {
         match entered::unit(rows.cell(&row, column)) {
             Ok(None) => {}
-            Ok(Some(_)) if totals::is_total(&row, column) => problems.tell(line, || TOTAL.into()),
+            Ok(Some(_)) if totals::is_total(&row, column) => {
+                problems.add_bilingual(line, || TOTAL.into())
+            }
             Ok(Some(unit)) => match *lines.entry(plain_name(&unit)).or_insert(line) {
                 first if first == line => units.push((line, unit)),
-                first => problems.tell(line, || same_unit(first)),
+                first => problems.add_bilingual(line, || same_unit(first)),
             },
-            Err(what) => problems.tell(line, || what),
+            Err(what) => problems.add_bilingual(line, || what),
         }
     }
     note_days(
@@ -149,7 +150,7 @@ pub(super) fn note_days<'a>(
     let mut others = units.clone().filter(|(_, unit)| !is_day(unit)).peekable();
     if others.peek().is_some() && others.all(|(_, unit)| unit.contains(['-', '/'])) {
         for (line, unit) in units.filter(|(_, unit)| is_day(unit)) {
-            problems.tell(line, || made_a_date(unit));
+            problems.add_bilingual(line, || made_a_date(unit));
         }
     }
 }

@@ -81,7 +81,6 @@ impl ReceiptFile {
     }
 
     /// The receipt in the link that the QR code of its sheet has. None for any other text.
-    #[doc(hidden)]
     pub fn in_link(link: &str) -> Option<ReceiptFile> {
         let read = |link: &str| {
             let (_, receipt) = link.trim().rsplit_once("#/receipt/")?;
@@ -96,7 +95,6 @@ impl ReceiptFile {
     }
 
     /// The receipt in the content of its file.
-    #[doc(hidden)]
     pub fn parse(text: &[u8]) -> Result<ReceiptFile, String> {
         let text = text_file::decode(text, None).map_err(|flaw| flaw.to_string())?;
         let fields: Fields = json_file::parse(text.as_bytes())?;

@@ -405,7 +405,6 @@ impl Lines<File> {
 }
 
 /// Fails if a text begins like a file of receipts, also like the copy for auditors or the list of links.
-#[doc(hidden)]
 pub fn refuse(text: &[u8]) -> Result<(), &'static str> {
     let text = text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(text);
     let text = text.strip_prefix(b"\"").unwrap_or(text);

@@ -32,8 +32,7 @@ const BUFFER: usize = 1 << 18;
 
 /// The lottery that a file belongs to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[doc(alias = "LotteryRef")]
-pub struct Of {
+pub struct LotteryRef {
     /// The chain id.
     pub chain_id: Hash,
     /// The lottery's id.
@@ -83,14 +82,18 @@ pub fn blind(notary_tag_key: &TagKey, inner_tags: &[[u8; 32]]) -> Vec<[u8; 32]> 
 }
 
 /// Writes the registrar's file.
-pub fn write_inner(path: &Path, of: &Of, inner_tags: &[[u8; 32]]) -> Result<(), TagFileError> {
+pub fn write_inner(
+    path: &Path,
+    of: &LotteryRef,
+    inner_tags: &[[u8; 32]],
+) -> Result<(), TagFileError> {
     write(path, INNER, of, inner_tags, &[])
 }
 
 /// Writes the notary's file. `tags` must be as long as the inner tags.
 pub fn write_outer(
     path: &Path,
-    of: &Of,
+    of: &LotteryRef,
     inner_tags: &[[u8; 32]],
     tags: &[[u8; 32]],
 ) -> Result<(), TagFileError> {
@@ -98,7 +101,7 @@ pub fn write_outer(
 }
 
 /// Reads the registrar's file, whose inner tags must all differ.
-pub fn read_inner(path: &Path, of: &Of) -> Result<Vec<[u8; 32]>, TagFileError> {
+pub fn read_inner(path: &Path, of: &LotteryRef) -> Result<Vec<[u8; 32]>, TagFileError> {
     let file = Reader::open(path)?;
     let (inner_tags, _) = file.read(INNER, of)?;
     reject_repeats(path, &inner_tags)?;
@@ -108,7 +111,7 @@ pub fn read_inner(path: &Path, of: &Of) -> Result<Vec<[u8; 32]>, TagFileError> {
 /// Reads the notary's file, which must contain exactly these `inner_tags`, in this order.
 pub fn read_outer(
     path: &Path,
-    of: &Of,
+    of: &LotteryRef,
     inner_tags: &[[u8; 32]],
 ) -> Result<Vec<[u8; 32]>, TagFileError> {
     let file = Reader::open(path)?;
@@ -172,7 +175,7 @@ pub(crate) fn read_message(
     chain_id: &Hash,
     announced: &Announced,
 ) -> Result<v1::TagsMessage, TagFileError> {
-    let of = Of {
+    let of = LotteryRef {
         chain_id: *chain_id,
         lottery_id: announced.lottery_id,
     };
@@ -191,7 +194,7 @@ pub(crate) fn write_message(
     chain_id: &Hash,
     message: &v1::TagsMessage,
 ) -> Result<(), TagFileError> {
-    let of = Of {
+    let of = LotteryRef {
         chain_id: *chain_id,
         lottery_id: Hash::from_slice(&message.lottery_id).unwrap_or_default(),
     };
@@ -203,7 +206,7 @@ pub(crate) fn write_message(
 fn write(
     path: &Path,
     format: &str,
-    of: &Of,
+    of: &LotteryRef,
     inner_tags: &[[u8; 32]],
     tags: &[[u8; 32]],
 ) -> Result<(), TagFileError> {
@@ -260,7 +263,7 @@ impl<'a> Reader<'a> {
         })
     }
 
-    fn read(mut self, format: &str, of: &Of) -> Result<Tags, TagFileError> {
+    fn read(mut self, format: &str, of: &LotteryRef) -> Result<Tags, TagFileError> {
         let rows = self.head(format, of)?;
         let mut tags = Tags::default();
         for serial in 0..rows {
@@ -280,7 +283,7 @@ impl<'a> Reader<'a> {
         Ok(tags)
     }
 
-    fn head(&mut self, format: &str, of: &Of) -> Result<usize, TagFileError> {
+    fn head(&mut self, format: &str, of: &LotteryRef) -> Result<usize, TagFileError> {
         self.next_line()?;
         let fields: Vec<&str> = self.text.split(',').collect();
         let [is @ (INNER | OUTER), chain, lottery, rows] = fields[..] else {
@@ -388,7 +391,7 @@ mod tests {
 
     use super::*;
 
-    const OF: Of = Of {
+    const OF: LotteryRef = LotteryRef {
         chain_id: Hash([0xc1; 32]),
         lottery_id: Hash([0xc2; 32]),
     };

@@ -24,7 +24,7 @@ use crate::lottery::applicants::Applicants;
 use crate::lottery::files::cohort::Cohort;
 use crate::lottery::files::receipts::{Lines, Receipt, ReceiptsError};
 use crate::lottery::files::roster;
-use crate::lottery::files::tag_files::{self, Of};
+use crate::lottery::files::tag_files::{self, LotteryRef};
 use crate::lottery::files::tag_key::{self, Office};
 
 /// What the roster is compared with.
@@ -70,7 +70,7 @@ pub fn audit<'a>(
     let rows = roster::recorded(record)?;
     let mut findings = Findings::of(&lottery.state);
     let notary_key = tag_key::key_for(lottery, Office::Notary, &with.notary_tag_key)?;
-    let of = Of {
+    let of = LotteryRef {
         chain_id: chain.id,
         lottery_id: lottery.id,
     };
@@ -111,7 +111,12 @@ pub fn audit<'a>(
 }
 
 /// Reads the registrar's inner tags, which must be as many as the people in the list.
-fn read_inner(path: &Path, of: &Of, cohort: &Cohort, csv: &Path) -> Result<Vec<[u8; 32]>, Failure> {
+fn read_inner(
+    path: &Path,
+    of: &LotteryRef,
+    cohort: &Cohort,
+    csv: &Path,
+) -> Result<Vec<[u8; 32]>, Failure> {
     let inner = tag_files::read_inner(path, of);
     let inner = inner.map_err(|error| error.failure())?;
     if inner.len() == cohort.len() {
@@ -141,12 +146,12 @@ fn read_receipts(
         let place = usize::try_from(serial).ok();
         match place.and_then(|place| receipts.get_mut(place)) {
             Some(place @ None) => *place = Some(receipt),
-            Some(Some(_)) => findings.tell(
+            Some(Some(_)) => findings.add_bilingual(
                 None,
                 Some(serial),
                 Bilingual::new("这一编号有两份凭证", "the row has two receipts"),
             ),
-            None => findings.tell(
+            None => findings.add_bilingual(
                 None,
                 Some(serial),
                 Bilingual::new(

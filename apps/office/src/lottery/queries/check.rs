@@ -6,7 +6,7 @@ use std::time::Instant;
 use cairn_audit::lottery::beacon::Beacon;
 use cairn_client::cause::Cause;
 use cairn_client::cause_key::OLD_ANSWER;
-use cairn_client::failure::Failure;
+use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::session::Session;
 use cairn_ledger::apps::lottery::check::Checked;
 use cairn_ledger::chain::Chain;
@@ -20,8 +20,7 @@ use crate::lottery::files::receipts::Receipt;
 
 /// The applicant to check.
 #[derive(Debug)]
-#[doc(alias = "Query")]
-pub struct Asked {
+pub struct Query {
     /// The lottery's id.
     pub lottery_id: Hash,
     /// What opens the applicant's row.
@@ -47,9 +46,9 @@ pub struct Proven {
     pub verified_ms: f64,
 }
 
-impl From<ReceiptFile> for Asked {
-    fn from(file: ReceiptFile) -> Asked {
-        Asked {
+impl From<ReceiptFile> for Query {
+    fn from(file: ReceiptFile) -> Query {
+        Query {
             lottery_id: file.lottery_id,
             receipt: file.receipt,
             chain_id: Some(file.chain_id),
@@ -58,10 +57,10 @@ impl From<ReceiptFile> for Asked {
     }
 }
 
-impl Asked {
+impl Query {
     /// An applicant from the registrar's list.
-    pub fn listed(lottery_id: Hash, receipts: &Path, serial: u64) -> Result<Asked, Failure> {
-        Ok(Asked {
+    pub fn listed(lottery_id: Hash, receipts: &Path, serial: u64) -> Result<Query, Failure> {
+        Ok(Query {
             lottery_id,
             receipt: applicant::find(receipts, &lottery_id, serial)?,
             chain_id: None,
@@ -117,10 +116,9 @@ pub fn is_unanswered(failure: &Failure) -> bool {
 
 /// The failure of a check that shows a receipt's result, because the nodes failed with `unanswered`.
 pub fn only_as_of_receipt(unanswered: &Failure) -> Failure {
-    let message = format!(
-        "the result is from the receipt, and may have changed since; check again when a node responds: {unanswered}"
-    );
-    Failure::failed(message).because(Cause::Incomplete)
+    let what = "the result is from the receipt, and may have changed since; check again when a node responds";
+    let failure = unanswered.clone().into_kind(FailureKind::Failed);
+    failure.during(what).because(Cause::Incomplete)
 }
 
 /// The failure for a receipt of another ledger than the pinned one.

@@ -79,7 +79,7 @@ pub fn compare(
                     "missing: no row on the ledger has this person's tag",
                 ),
             };
-            findings.tell(Some(line), before, what);
+            findings.add_bilingual(Some(line), before, what);
             continue;
         };
         // The people in a list differ, so the registrar's inner tags are wrong.
@@ -88,11 +88,11 @@ pub fn compare(
                 "此人没有登记：对应的编号属于另一行",
                 "missing: the only row with this line's tag is that of another line",
             );
-            findings.tell(Some(line), Some(serial as u64), what);
+            findings.add_bilingual(Some(line), Some(serial as u64), what);
             continue;
         }
         match last {
-            Some((before, at)) if in_order && serial < before => findings.tell(
+            Some((before, at)) if in_order && serial < before => findings.add_bilingual(
                 Some(line),
                 Some(serial as u64),
                 Bilingual::new(
@@ -104,7 +104,7 @@ pub fn compare(
         }
         let receipt = receipts.get(serial).and_then(Option::as_ref);
         if let Some(what) = differs(cohort, person, receipt, &rows[serial], &tiers) {
-            findings.tell(Some(line), Some(serial as u64), what);
+            findings.add_bilingual(Some(line), Some(serial as u64), what);
         }
     }
     for (serial, _) in roster.taking_part().filter(|(serial, _)| !wanted[*serial]) {
@@ -112,7 +112,7 @@ pub fn compare(
             "账本上有这一编号，名单里却没有这个人",
             "extra: nobody in the list has this row's tag",
         );
-        findings.tell(None, Some(serial as u64), what);
+        findings.add_bilingual(None, Some(serial as u64), what);
     }
 }
 
@@ -210,11 +210,16 @@ impl<'a> Findings<'a> {
     /// Adds a finding.
     pub fn add(&mut self, line: Option<u64>, serial: Option<u64>, what: impl Into<String>) {
         let what = what.into();
-        self.tell(line, serial, Bilingual::new(what.clone(), what));
+        self.add_bilingual(line, serial, Bilingual::new(what.clone(), what));
     }
 
     /// Adds a finding that is described in both languages.
-    pub(crate) fn tell(&mut self, line: Option<u64>, serial: Option<u64>, what: Bilingual) {
+    pub(crate) fn add_bilingual(
+        &mut self,
+        line: Option<u64>,
+        serial: Option<u64>,
+        what: Bilingual,
+    ) {
         self.count += 1;
         if self.listed.len() < MAX_LISTED {
             let row = serial.map(|serial| RowName::of(self.lottery, serial));
@@ -229,10 +234,11 @@ impl<'a> Findings<'a> {
     }
 
     /// The first findings, one in each line, and how many more there are.
-    #[doc(alias = "describe")]
-    pub fn told(&self) -> String {
+    pub fn describe(&self) -> String {
         let shown = self.listed.iter().take(MAX_SHOWN);
-        let mut lines: Vec<String> = shown.map(|found| format!("  {}", found.told())).collect();
+        let mut lines: Vec<String> = shown
+            .map(|found| format!("  {}", found.describe()))
+            .collect();
         let more = self.count - lines.len();
         if more > 0 {
             lines.push(format!("  and {} more", count(more as u64)));
@@ -240,7 +246,7 @@ impl<'a> Findings<'a> {
         lines.join("\n")
     }
 
-    /// The same as [`Findings::told`], in Chinese.
+    /// The same as [`Findings::describe`], in Chinese.
     pub fn in_chinese(&self) -> String {
         let shown = self.listed.iter().zip(&self.chinese).take(MAX_SHOWN);
         let shown = shown.map(|(found, what)| {
@@ -260,8 +266,7 @@ impl<'a> Findings<'a> {
 
 impl Finding {
     /// The finding, as a line of a table.
-    #[doc(alias = "describe")]
-    pub fn told(&self) -> String {
+    pub fn describe(&self) -> String {
         let by_number = self.number.map(RowName::Number);
         let row = by_number.or(self.serial.map(RowName::Serial));
         let place = match (self.line, row) {
@@ -350,7 +355,7 @@ mod tests {
         let mut findings = Findings::of(lottery);
         let on_ledger = OnLedger { lottery, rows };
         compare(&cohort, &tags, receipts, &on_ledger, &mut findings);
-        findings.listed.iter().map(Finding::told).collect()
+        findings.listed.iter().map(Finding::describe).collect()
     }
 
     const LIST: &str = "id\na\nb\nc\nd\n";

@@ -83,7 +83,6 @@ pub(crate) async fn unproven_others(
 }
 
 /// Those that were voided before this one, after their result could be computed.
-#[doc(hidden)]
 pub async fn exposed_before(session: &Session, lottery: &Proven) -> Result<Vec<Proven>, Failure> {
     let state = &lottery.state;
     if !others::may_omit_exposed(state) || session.has_only_replicas().await {

@@ -11,7 +11,6 @@
 
 pub mod applicant;
 pub mod audit_roster;
-#[doc(hidden)]
 pub mod chances;
 pub mod check;
 pub mod choices;

@@ -26,7 +26,7 @@ pub(crate) enum Reach {
 
 /// A row with its result.
 #[derive(Debug, Clone)]
-pub(crate) struct Standing {
+pub(crate) struct RankedRow {
     pub serial: u64,
     /// Index of the tier.
     pub tier: usize,
@@ -38,7 +38,7 @@ pub(crate) struct Standing {
     pub place: v1::PlaceState,
 }
 
-impl Standing {
+impl RankedRow {
     pub fn has_prize(&self) -> bool {
         matches!(self.verdict, Verdict::Won { .. } | Verdict::Promoted { .. })
     }
@@ -50,7 +50,7 @@ pub(crate) async fn read(
     lottery: &Proven,
     reach: Reach,
     progress: &dyn Progress,
-) -> Result<Vec<Standing>, Failure> {
+) -> Result<Vec<RankedRow>, Failure> {
     lottery.expect_winners()?;
     let (rules, state) = (lottery.rules()?, &lottery.state);
     let order = serials_in_order(session, lottery).await?;
@@ -72,7 +72,7 @@ pub(crate) async fn read(
         for ((rank, serial), place) in (0..).zip(serials).zip(places) {
             // The state of a prize is read later than that of the lottery, and can be of a later promotion.
             let verdict = verdict(rules, terms, result, rank, &place).map_err(|_| changed())?;
-            standings.push(Standing {
+            standings.push(RankedRow {
                 serial,
                 tier: tier as usize,
                 rank,

@@ -17,7 +17,7 @@ use cairn_ledger::apps::lottery::rows::RowName;
 use cairn_ledger::hash::Hash;
 use cairn_lists::table::{Table, TableError};
 
-use super::standings::{self, Reach, Standing};
+use super::standings::{self, RankedRow, Reach};
 use crate::files::beside;
 use crate::lottery::applicants::Applicants;
 use crate::lottery::files::receipts::ReceiptsError;
@@ -119,7 +119,7 @@ async fn drawn(
 ) -> Result<Vec<Winner>, Failure> {
     let tiers = &lottery.rules()?.tiers;
     let standings = standings::read(session, lottery, Reach::Prizes, progress).await?;
-    let holders = standings.into_iter().filter(Standing::has_prize);
+    let holders = standings.into_iter().filter(RankedRow::has_prize);
     let winners = holders.map(|row| Winner {
         tier: tiers[row.tier].name.clone(),
         rank: row.rank + 1,

@@ -19,7 +19,6 @@ mod sealed_forms;
 mod statement;
 mod subject;
 mod summary;
-#[doc(alias = "labels")]
 pub mod words;
 
 use cairn_client::failure::Failure;

@@ -7,9 +7,7 @@
 //! Passes and gates are in [`crate::verify::health_codes::pass`].
 
 pub mod acts;
-#[doc(hidden)]
 pub mod erasures;
-#[doc(hidden)]
 pub mod granters;
 pub mod history;
 pub mod rewrite;

@@ -10,7 +10,6 @@
 
 mod bytes;
 pub mod certify;
-#[doc(hidden)]
 pub mod change;
 pub mod gate;
 mod keyboard;
@@ -28,7 +27,6 @@ use crate::hash::Hash;
 use crate::verify::{self, VerifyError};
 
 pub use bytes::{DecodeError, MAX_LEN, VERSION};
-#[doc(hidden)]
 pub use keyboard::has_other_layout;
 
 /// The prefix of a pass' text, by which scanners recognise it.

@@ -152,7 +152,6 @@ pub enum IdCardError {
 
 impl Rejection {
     /// The changes of members for which a gate asks, by the epochs that they begin.
-    #[doc(hidden)]
     pub fn changes_needed(&self) -> Option<RangeInclusive<u64>> {
         match self {
             Rejection::Uncertified(UncertifiedError::UnknownEpoch { epoch, known })

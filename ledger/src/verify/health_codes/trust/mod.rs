@@ -32,7 +32,6 @@ use crate::verify::rollback::TOLERANCE_MS;
 
 pub use rejections::{Rejections, RejectionsError};
 pub use update::UpdateError;
-#[doc(hidden)]
 pub use {
     history::{Alarm, Refusal},
     map_key::{MapKey, STATEMENT_KINDS},
@@ -413,13 +412,11 @@ impl Trust {
     }
 
     /// The recognitions that an export has named, also those that have ended.
-    #[doc(hidden)]
     pub fn recognitions(&self) -> &[ProvenRecognition] {
         &self.recognitions
     }
 
     /// The recognitions that nobody has named.
-    #[doc(hidden)]
     pub fn other_recognitions(&self) -> &[ProvenRecognition] {
         &self.other_recognitions
     }

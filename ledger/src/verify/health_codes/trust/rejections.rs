@@ -92,7 +92,6 @@ impl Rejections {
 }
 
 /// A region's recognition of another ledger, as a trust file proves it.
-#[doc(hidden)]
 #[derive(Debug, Clone, PartialEq)]
 pub struct ProvenRecognition {
     /// What the region has recorded.

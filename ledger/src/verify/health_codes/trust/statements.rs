@@ -17,7 +17,7 @@ use super::{Trust, TrustedLedger};
 
 /// What a proof says under the checkpoint of a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Standing {
+enum StatementStatus {
     InForce,
     Ended,
     /// It may have ended between the proof and the checkpoint.
@@ -26,7 +26,7 @@ enum Standing {
 
 struct Statement<'a> {
     receipt: &'a v1::MapReceipt,
-    standing: Standing,
+    standing: StatementStatus,
     leaf_index: u64,
 }
 
@@ -50,9 +50,9 @@ fn read<'a>(
             (state.revoked, is_older(own, receipt), state.leaf_index)
         };
         let standing = match (has_ended, is_old) {
-            (true, _) => Standing::Ended,
-            (false, true) => Standing::Unknown,
-            (false, false) => Standing::InForce,
+            (true, _) => StatementStatus::Ended,
+            (false, true) => StatementStatus::Unknown,
+            (false, false) => StatementStatus::InForce,
         };
         let statement = Statement {
             receipt,
@@ -93,7 +93,7 @@ impl Merge<'_> {
         for key in surplus(&all, |key| {
             named.contains(key) || (!key.is_rejection && self.has_ledger_of(key))
         }) {
-            if all.remove(&key).map(|it| it.standing) == Some(Standing::InForce) {
+            if all.remove(&key).map(|it| it.standing) == Some(StatementStatus::InForce) {
                 notices.push(Notice::NoRoom(key));
             }
         }
@@ -116,20 +116,22 @@ impl Merge<'_> {
         for key in before.keys().chain(all.keys()).collect::<BTreeSet<_>>() {
             let [was, is] = [&before, all].map(|it| it.get(key).map(|it| it.standing));
             let [was_at, is_at] = [&before, all].map(|it| it.get(key).map(|it| it.leaf_index));
-            if (was, is) == (Some(Standing::Ended), Some(Standing::InForce)) && is_at <= was_at {
+            if (was, is) == (Some(StatementStatus::Ended), Some(StatementStatus::InForce))
+                && is_at <= was_at
+            {
                 notices.push(Notice::Revived(key.clone()));
             }
             let is_lost = if key.is_rejection {
-                was == Some(Standing::InForce)
+                was == Some(StatementStatus::InForce)
             } else {
                 // The first news of a revocation can close a gate, too.
                 was != is && self.has_ledger_of(key)
             };
             if is_lost || self.named.contains(key) {
                 notices.extend(match is {
-                    Some(Standing::InForce) => None,
-                    Some(Standing::Ended) => Some(Notice::Ended(key.clone())),
-                    Some(Standing::Unknown) | None => Some(Notice::NotProven(key.clone())),
+                    Some(StatementStatus::InForce) => None,
+                    Some(StatementStatus::Ended) => Some(Notice::Ended(key.clone())),
+                    Some(StatementStatus::Unknown) | None => Some(Notice::NotProven(key.clone())),
                 });
             }
         }
@@ -161,7 +163,7 @@ fn surplus(all: &Statements<'_>, comes_first: impl Fn(&MapKey) -> bool) -> Vec<M
         newest_first.sort_by_key(|(_, statement)| Reverse(statement.leaf_index));
         let (mut turns, mut ranked) = (BTreeMap::new(), BTreeSet::new());
         for (key, statement) in newest_first {
-            let is_over = statement.standing != Standing::InForce;
+            let is_over = statement.standing != StatementStatus::InForce;
             let turn = turns.entry((key.parts().1, is_over)).or_insert(0);
             *turn += 1;
             ranked.insert((!comes_first(key), is_over, *turn, key));

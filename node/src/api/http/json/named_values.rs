@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use cairn_json::{kv, words};
-use cairn_ledger::verify::facts::ValueStanding;
+use cairn_ledger::verify::facts::ValueStatus;
 use cairn_proto::schema::Schema;
 use cairn_proto::v1::{self, EntryKind};
 use serde_json::Value;
@@ -51,7 +51,7 @@ pub(super) fn add(schema: &Schema, message: &[u8], json: &mut Value) {
 
 /// The facts of an accepted entry, whose latest version is not in the answer.
 pub(super) fn recorded(body: &Bytes) -> Value {
-    kv::of_entry(ValueStanding::MayBeReplaced, body)
+    kv::of_entry(ValueStatus::MayBeReplaced, body)
 }
 
 fn as_slice(list: &Value) -> &[Value] {

@@ -1,6 +1,6 @@
 //! The flags that name an authority and a period.
 
-use cairn_audit::code::acts::{self, Acts, Asked};
+use cairn_audit::code::acts::{self, Acts, Query};
 use cairn_client::author_search::AuthorKey;
 use cairn_client::json::duration::{Moment, parse_moment};
 use cairn_client::session::{self, Session};
@@ -29,7 +29,7 @@ pub struct Period {
 #[derive(Debug)]
 pub struct Listed {
     /// The authority and the period that were asked for.
-    pub asked: Asked,
+    pub asked: Query,
     /// The acts.
     pub acts: Acts,
     /// The checkpoint that proves that there are no more.
@@ -55,7 +55,7 @@ impl Period {
 
     /// Fetches the acts of the period.
     pub async fn list(&self, session: &Session) -> Result<Listed, Failure> {
-        let asked = Asked {
+        let asked = Query {
             authority: crate::author::id(session, &self.authority, Role::Authority).await?,
             from_ms: period::start_ms(self.from),
             to_ms: self.end.to_ms(),

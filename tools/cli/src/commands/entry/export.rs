@@ -64,7 +64,6 @@ impl Csv {
     }
 
     /// A file that has bodies, and after them the columns for values under names.
-    #[doc(hidden)]
     pub fn with_values() -> Csv {
         Csv {
             with_body: true,
@@ -87,7 +86,6 @@ impl Csv {
     }
 
     /// The line of an entry with the facts of its value, which are null if it puts none.
-    #[doc(hidden)]
     pub fn row_of(self, found: &Found, value: &Value) -> String {
         let approvers = |of: fn(&Signer) -> String| {
             let all: Vec<String> = found.approvers.iter().map(of).collect();

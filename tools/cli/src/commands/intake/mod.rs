@@ -10,7 +10,7 @@ use cairn_client::key_file;
 use cairn_client::text::many;
 use cairn_lists::scanner::{Scans, health_code};
 use cairn_office::code::check_complete;
-use cairn_office::intake::{self, JournalFile, Kept};
+use cairn_office::intake::{self, Appended, JournalFile};
 use clap::{Args, Subcommand};
 use serde::Serialize;
 
@@ -155,7 +155,7 @@ struct RecordView {
     code: String,
 }
 
-fn print(global: &Global, kept: Kept) {
+fn print(global: &Global, kept: Appended) {
     let kept = RecordView {
         record: kept.record,
         code: kept.code.to_string(),

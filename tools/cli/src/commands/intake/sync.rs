@@ -6,7 +6,7 @@ use cairn_client::submit::reject_reason;
 use cairn_client::{key_file, session};
 use cairn_office::code::check_complete;
 use cairn_office::intake::JournalFile;
-use cairn_office::intake::sync::{self, Signers, Why};
+use cairn_office::intake::sync::{self, ConflictReason, Signers};
 use clap::Args;
 use serde::Serialize;
 
@@ -44,8 +44,8 @@ impl Conflict {
             record: conflict.record,
             code: conflict.code.to_string(),
             why: match conflict.why {
-                Why::Rejected(reason) => format!("rejected: {}", reject_reason(reason)),
-                Why::Newer { since_ms } => format!(
+                ConflictReason::Rejected(reason) => format!("rejected: {}", reject_reason(reason)),
+                ConflictReason::Newer { since_ms } => format!(
                     "not counted: the code's status is newer, of {}",
                     ledger_time(since_ms)
                 ),

@@ -16,13 +16,13 @@ use cairn_ledger::apps::lottery::others::may_omit_exposed;
 use cairn_ledger::apps::lottery::rows::RowName;
 use cairn_ledger::chain::Chain;
 use cairn_office::lottery::files::receipt_file::ReceiptFile;
-use cairn_office::lottery::queries::check::{self, Asked};
+use cairn_office::lottery::queries::check::{self, Query};
 use cairn_office::lottery::row_name::serial_in;
 use cairn_proto::v1;
 use clap::{ArgGroup, Args};
 
 use super::assurance;
-use super::standing::Standing;
+use super::standing::ResultView;
 use crate::exit::Failure;
 use crate::global::{Global, pinned_chain_id};
 use crate::output;
@@ -53,7 +53,7 @@ pub async fn run(global: &Global, args: Check) -> Result<(), Failure> {
     let started = Instant::now();
     let mut session = None;
     let applicant = find_applicant(global, &args, &mut session).await?;
-    let print = |standing: Standing| {
+    let print = |standing: ResultView| {
         output::print(global, &standing.json(), |_| {
             standing.table(started.elapsed())
         });
@@ -88,9 +88,9 @@ pub async fn run(global: &Global, args: Check) -> Result<(), Failure> {
 /// Verifies the present proof from a node. `session` is an existing connection, if there is one.
 async fn ask_node(
     global: &Global,
-    applicant: &Asked,
+    applicant: &Query,
     session: Option<Session>,
-) -> Result<Standing, Failure> {
+) -> Result<ResultView, Failure> {
     let session = match session {
         Some(session) => session,
         None => session::connect(&global.settings()?).await?,
@@ -105,7 +105,7 @@ async fn ask_node(
 }
 
 /// Verifies the proof in the receipt. None if the receipt has no proof, or no genesis file is specified.
-fn verify_receipt(global: &Global, applicant: &Asked) -> Result<Option<Standing>, Failure> {
+fn verify_receipt(global: &Global, applicant: &Query) -> Result<Option<ResultView>, Failure> {
     let (Some(proof), Some(path)) = (&applicant.proof, &global.genesis) else {
         return Ok(None);
     };
@@ -119,13 +119,13 @@ fn verify_receipt(global: &Global, applicant: &Asked) -> Result<Option<Standing>
 
 /// Verifies a proof, and returns the applicant's result.
 fn verify(
-    applicant: &Asked,
+    applicant: &Query,
     chain: &Chain,
     proof: &v1::ApplicantProof,
     node: Option<String>,
-) -> Result<Standing, Failure> {
+) -> Result<ResultView, Failure> {
     let proven = applicant.verify(chain, proof, node)?;
-    Ok(Standing::of(chain, proof, proven, system::now_ms()))
+    Ok(ResultView::of(chain, proof, proven, system::now_ms()))
 }
 
 /// The applicant to check. Only a number needs a node: `session` is then the connection to it.
@@ -133,7 +133,7 @@ async fn find_applicant(
     global: &Global,
     args: &Check,
     session: &mut Option<Session>,
-) -> Result<Asked, Failure> {
+) -> Result<Query, Failure> {
     let by_serial = args.serial.map(RowName::Serial);
     let row = by_serial.or(args.number.map(RowName::Number));
     let Some((receipts, row)) = args.receipts.as_ref().zip(row) else {
@@ -154,5 +154,5 @@ async fn find_applicant(
             serial_in(&Proven::read(session, &id).await?, row)?
         }
     };
-    Asked::listed(id, receipts, serial)
+    Query::listed(id, receipts, serial)
 }

@@ -261,7 +261,7 @@ impl Recomputed {
             objections: attempts.iter().map(|a| a.objections.len()).sum(),
             promotions: attempts.iter().map(|a| a.promotions.len()).sum(),
             choices: (choices > 0).then_some(choices),
-            beacon: record.lottery.told_beacon(),
+            beacon: record.lottery.describe_beacon(),
             seed: hex::encode(&state.seed),
             draw_ms: history.draw_took.as_secs_f64() * 1_000.0,
             compute_seconds: 0.0,

@@ -218,7 +218,7 @@ impl LotteryView {
             contact: rules.contact.clone(),
             stage: stage_label(state.stage()),
             what_comes_next: what_comes_next(&wait, state),
-            beacon: lottery.told_beacon(),
+            beacon: lottery.describe_beacon(),
             attempt: state.attempt,
             max_attempts: rules.max_attempts,
             voids: state.voids.iter().map(VoidView::of).collect(),

@@ -22,7 +22,7 @@ use crate::output::{count, line, many, timestamp};
 
 /// An applicant's verified result.
 #[derive(Debug)]
-pub struct Standing {
+pub struct ResultView {
     proven: Proven,
     lottery_id: String,
     facts: ApplicantFacts,
@@ -49,16 +49,21 @@ pub struct StandingJson<'a> {
     node: Option<&'a str>,
 }
 
-impl Standing {
+impl ResultView {
     /// The result at `now_ms`. `proven` is what verifying `proof` with the applicant's salt returned.
-    pub fn of(chain: &Chain, proof: &v1::ApplicantProof, proven: Proven, now_ms: u64) -> Standing {
+    pub fn of(
+        chain: &Chain,
+        proof: &v1::ApplicantProof,
+        proven: Proven,
+        now_ms: u64,
+    ) -> ResultView {
         let checked = &proven.checked;
         let checkpoint = &proven.checkpoint;
         // A proof from a receipt may be old, and does not show what happened since.
         let shown_ms = now_ms.min(checkpoint.latest_as_of_ms());
         let shown_ms = Moment::of(checkpoint, shown_ms).next_block_ms();
         let facts_json = proof::applicant_at(chain, proof, checked, checkpoint, true, now_ms);
-        Standing {
+        ResultView {
             lottery_id: hex::encode(&proof.lottery_id),
             facts: ApplicantFacts::of(chain, proof, checked),
             facts_json: proof::on_ledger(chain, facts_json),
@@ -87,7 +92,7 @@ impl Standing {
 
     /// The result, as lines of a table. `took` is the duration of the whole command.
     pub fn table(&self, took: Duration) -> Vec<(String, String)> {
-        let Standing { proven, facts, .. } = self;
+        let ResultView { proven, facts, .. } = self;
         let source = match &proven.node {
             Some(node) => format!("{node}, and verified here"),
             None => "the receipt; only a node can show what has happened since".to_owned(),

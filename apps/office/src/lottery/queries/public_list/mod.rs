@@ -244,7 +244,7 @@ async fn expect_same(
         list.name(),
         many(findings.count as u64, "row"),
         lottery.id,
-        findings.told()
+        findings.describe()
     ))
     .in_chinese(format!(
         "这份名单与账本有 {} 处不一致，没有生成文件。请使用登记时的名单。\n{}",
@@ -272,7 +272,7 @@ fn differences<'a>(
         let in_list = (tier, if has_tickets { tickets } else { row.weight });
         if on_ledger != in_list {
             let what = changed(on_ledger, in_list, &tiers);
-            findings.tell(Some(cohort.line(person)), serial, what);
+            findings.add_bilingual(Some(cohort.line(person)), serial, what);
         }
     }
     findings
@@ -418,7 +418,7 @@ mod tests {
         let people = [("a", 1), ("b", 3), ("c", 4)];
         let people = people.map(|(identity, serial)| (identity.to_owned(), serial));
         let people = HashMap::from(people);
-        let found = |has_tickets| differences(&cohort, has_tickets, &people, &roster).told();
+        let found = |has_tickets| differences(&cohort, has_tickets, &people, &roster).describe();
         let tier =
             "  line 3, number 4: changed: the row is in tier \"south\", the list says \"north\"";
         assert_eq!(found(false), tier);

@@ -84,7 +84,6 @@ pub(super) fn appeal(
 }
 
 /// Who files an appeal.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Filer {
     /// An author with the role authority.

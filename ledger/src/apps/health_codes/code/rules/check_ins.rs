@@ -98,13 +98,11 @@ pub(super) fn record(
 }
 
 /// Whether the code's lapse leads to a milder status than a release by `rule`, which therefore has to keep it.
-#[doc(hidden)]
 pub fn keeps_lapse(code: &v1::CodeState, rule: &v1::RegionRule) -> bool {
     code.lapses_at_ms != 0 && code.on_lapse < rule.release_to
 }
 
 /// The status from which a check-in at `now_ms` may release the code.
-#[doc(hidden)]
 pub fn counted_status(code: &v1::CodeState, now_ms: u64, edition: Edition) -> Option<CodeStatus> {
     match CHECK_INS_AFTER_EXPIRY.is_in(edition) && now_ms >= code.valid_from_ms {
         true => Some(status_if_valid(code, now_ms)),
@@ -113,7 +111,6 @@ pub fn counted_status(code: &v1::CodeState, now_ms: u64, edition: Edition) -> Op
 }
 
 /// Whether check-ins would release the code if it had not expired, but do not in this edition.
-#[doc(hidden)]
 pub fn is_locked_out(
     code: &v1::CodeState,
     rule: &v1::RegionRule,

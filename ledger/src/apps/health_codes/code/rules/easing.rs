@@ -13,7 +13,6 @@ use crate::runtime::rejection::Rejection;
 
 /// The status of `code` that `order` would end early if it took effect at `now_ms`, although `mandate` does
 /// not allow that. A mandate allows it if it has green, or both that status and the milder one.
-#[doc(hidden)]
 pub fn ends_early(
     order: &v1::StatusOrder,
     mandate: &v1::Mandate,
@@ -33,7 +32,6 @@ pub fn ends_early(
 }
 
 /// A time at which an order leaves a code with a milder status than it would have without the order.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Easing {
     /// The time.
@@ -45,7 +43,6 @@ pub struct Easing {
 }
 
 /// When `order` would first ease or shorten the restriction of `code`, if it took effect at `now_ms`.
-#[doc(hidden)]
 pub fn eases(order: &v1::StatusOrder, code: &v1::CodeState, now_ms: u64) -> Option<Easing> {
     easings(order, code, now_ms).min_by_key(|it| it.at_ms)
 }

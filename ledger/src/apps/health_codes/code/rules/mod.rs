@@ -34,21 +34,16 @@ use crate::runtime::rule::{
     AuthenticatedEntry, Kind, decode_body, decoded, kind, named_field, no_approvals,
 };
 
-#[doc(hidden)]
 pub use appeals::Filer;
-#[doc(hidden)]
 pub use check_ins::{counted_status, is_locked_out, keeps_lapse};
-#[doc(hidden)]
 pub use easing::{Easing, eases, ends_early};
 pub use effects::{changeable, first_rejected};
 pub use erasure::MAX_ERASED;
 pub(crate) use mandates::problem as mandate_problem;
 pub use orders::{MAX_ORDER_CHUNKS, MAX_ORDER_CODES};
 pub use recognition::MAX_REGIONS;
-#[doc(hidden)]
 pub use recognition::{Ended, end_problem};
 pub use regions::MAX_STATIONS;
-#[doc(hidden)]
 pub use renewal::Renewal;
 
 /// Longest text of an entry about codes, in bytes.

@@ -13,7 +13,6 @@ use crate::encoding::canonical;
 use crate::runtime::ctx::Ctx;
 
 /// What a renewal does to one code.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Renewal {
     /// It gets the new end.

@@ -23,7 +23,6 @@ use crate::encoding::canonical;
 use crate::hash::Hash;
 use crate::verify::health_codes::trust::{Trust, TrustedLedger};
 use scanned::Seen;
-#[doc(hidden)]
 pub use scanned::{Conflict, Scan};
 
 /// The policy of a gate.

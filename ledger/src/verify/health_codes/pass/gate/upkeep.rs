@@ -5,7 +5,6 @@ use super::scanned::{Conflict, Scan, Seen, base};
 use super::{Gate, GatePolicy};
 use crate::verify::health_codes::trust::{Trust, TrustedLedger};
 
-#[doc(hidden)]
 impl Gate {
     /// The trust file in use.
     pub fn trust(&self) -> &Trust {

@@ -103,7 +103,7 @@ impl AuditView {
                 .listed
                 .iter()
                 .take(MAX_IN_TABLE)
-                .map(Finding::told)
+                .map(Finding::describe)
                 .collect();
             if listed.len() < self.findings {
                 let more = (self.findings - listed.len()) as u64;

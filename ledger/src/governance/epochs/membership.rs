@@ -30,7 +30,7 @@ impl NodeKeys {
 
 /// What the certified members say about a node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Standing {
+pub enum MembershipStatus {
     /// The newest members include it with its keys.
     Member,
     /// No known epoch lists it with its keys: it is joining, or has wrong keys.
@@ -47,30 +47,30 @@ pub enum Standing {
     },
 }
 
-impl Standing {
+impl MembershipStatus {
     /// Whether the node cannot take part again as it is.
     pub fn has_ended(self) -> bool {
         matches!(
             self,
-            Standing::Removed { .. } | Standing::KeysReplaced { .. }
+            MembershipStatus::Removed { .. } | MembershipStatus::KeysReplaced { .. }
         )
     }
 }
 
 impl Epochs {
     /// What these epochs say about a node.
-    pub fn standing(&self, node: &NodeKeys) -> Standing {
+    pub fn membership_status(&self, node: &NodeKeys) -> MembershipStatus {
         if node.is_in(self.newest()) {
-            return Standing::Member;
+            return MembershipStatus::Member;
         }
         let has_member =
             |set: &v1::MemberSet| set.members.iter().any(|m| m.raft_id == node.raft_id);
         let removed = self.end_of_last(has_member);
         let replaced = self.end_of_last(|set| node.is_in(set));
         match (removed, replaced) {
-            (Some(height), _) => Standing::Removed { height },
-            (None, Some(height)) => Standing::KeysReplaced { height },
-            (None, None) => Standing::NotListed,
+            (Some(height), _) => MembershipStatus::Removed { height },
+            (None, Some(height)) => MembershipStatus::KeysReplaced { height },
+            (None, None) => MembershipStatus::NotListed,
         }
     }
 
