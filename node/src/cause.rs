@@ -8,6 +8,7 @@ use clap::ValueEnum;
 
 /// Why a node does not work as it should. Of several causes, the operator has to remove the first one first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
+#[expect(missing_docs, reason = "`monitoring::remedy` describes each cause")]
 pub enum Cause {
     // Everything else would mislead while the data are only out of sight.
     DiskNotMounted,

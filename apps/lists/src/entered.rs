@@ -34,7 +34,7 @@ pub struct Cell<'a> {
     /// Whether it is the name of its column.
     pub is_header: bool,
     /// Whether its row is the title of a section.
-    pub(crate) is_title: bool,
+    pub is_title: bool,
 }
 
 impl Cell<'_> {

@@ -17,7 +17,6 @@ const SKIP: &str = "skip";
 
 /// A part of a list about which a person decides.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Part {
     /// Rows that are hidden, also by a filter.
     HiddenRows,

@@ -20,7 +20,6 @@ use crate::lottery::files::tag_files::{self, TagFileError};
 
 /// A draft, with all that was sent about it.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct SharedDraft {
     /// The draft, with all signatures that the rules accept.
     pub entry: v1::SignedEntry,

@@ -27,7 +27,6 @@ const FILE_KEYS: [&str; 4] = ["tier", "contributor", "closed", "units_file"];
 
 /// Why rules were rejected.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum RulesError {
     /// The genesis does not list the beacon.
     #[error("the ledger's genesis lists no beacon \"{name}\"; it lists: {listed}")]

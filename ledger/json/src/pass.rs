@@ -26,7 +26,6 @@ use crate::scanned::{pass_in, text_in};
 
 /// Why a pass, a trust file or a gate was not made.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum PassError {
     /// The caller gave something else than what is needed.
     #[error("{0}")]
@@ -56,7 +55,6 @@ fn invalid(error: impl ToString) -> PassError {
 
 /// A pass, and what it shows.
 #[derive(Debug, Serialize)]
-#[non_exhaustive]
 pub struct Shown {
     /// The text of the QR code.
     pub pass: String,
@@ -183,7 +181,6 @@ pub fn check_id_card(number: Option<&str>) -> Result<(), PassError> {
 
 /// A gate's verdict.
 #[derive(Debug, Serialize)]
-#[non_exhaustive]
 pub struct Judged<'a> {
     /// "accepted" or "rejected".
     pub verdict: &'static str,
@@ -227,7 +224,6 @@ impl Judged<'_> {
 
 /// What a pass proves, also if it was rejected.
 #[derive(Debug, Serialize)]
-#[non_exhaustive]
 pub struct PassFacts<'a> {
     /// The health code.
     pub code: String,

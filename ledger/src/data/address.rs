@@ -29,7 +29,6 @@ pub struct BadAddress {
 
 /// Why the addresses of a member set cannot work.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum MemberAddressError {
     /// Other members cannot dial it.
     #[error("{institution}: {error}")]

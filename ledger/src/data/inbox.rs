@@ -33,7 +33,6 @@ const DELEGATION_TAG: &[u8] = b"cairn v1 inbox delegation";
 
 /// Why a message or a query is not valid.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum InboxError {
     /// The message has more than [`MAX_MESSAGE_BYTES`].
     #[error("the message has {0} bytes, and the limit is {MAX_MESSAGE_BYTES}")]

@@ -20,7 +20,6 @@ use crate::runtime::signers;
 
 /// Why a message or a query is not accepted.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum Denied {
     /// The state could not be read.
     #[error(transparent)]

@@ -20,7 +20,6 @@ use crate::hash::{self, Hash};
 
 /// Why a block is rejected.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum BlockError {
     /// The header is malformed, or of another ledger.
     #[error(transparent)]
@@ -47,7 +46,6 @@ pub enum BlockError {
 
 /// An entry of a block. It is proven once [`Cursor::is_certified_by`] a certificate.
 #[derive(Debug, Clone, PartialEq)]
-#[non_exhaustive]
 pub struct BlockEntry {
     /// BLAKE3 of the envelope.
     pub id: Hash,

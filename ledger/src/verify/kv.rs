@@ -22,7 +22,6 @@ use crate::runtime::signers;
 
 /// The latest version under a name and some before it, or the proven absence of any.
 #[derive(Debug, Clone, PartialEq)]
-#[non_exhaustive]
 pub struct VerifiedName {
     /// The author's id.
     pub author: Bytes,
@@ -53,7 +52,6 @@ impl VerifiedName {
 
 /// One version under a name.
 #[derive(Debug, Clone, PartialEq)]
-#[non_exhaustive]
 pub struct Version {
     /// Its number, its entry, its time and its commitment.
     pub state: v1::KvState,

@@ -25,7 +25,6 @@ const IN_FLIGHT: usize = 16;
 
 /// All authors, and the checkpoint up to which the list is complete.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Authors {
     /// Those of the genesis first, then those of later members, then those that entries registered.
     pub authors: Vec<Registered>,
@@ -37,7 +36,6 @@ pub struct Authors {
 
 /// An author.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Registered {
     /// Its id, which is its first key.
     pub id: Bytes,

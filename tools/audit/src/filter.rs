@@ -11,7 +11,6 @@ use cairn_proto::v1::{self, EntryKind, RejectReason};
 ///
 /// An author's name stands for all authors with that name, and an id for all keys of that author.
 #[derive(Debug, Clone, Default)]
-#[non_exhaustive]
 pub struct Filter {
     /// Only entries from this leaf on.
     pub from_leaf: u64,
@@ -34,7 +33,7 @@ pub struct Filter {
     /// Whether blocks are skipped in which the indexes of two institutions have nothing.
     pub uses_indexes: bool,
     /// Whether one index is enough for that, because the caller does not take the result to be complete.
-    pub(crate) takes_one_index: bool,
+    pub takes_one_index: bool,
 }
 
 /// Which outcomes are wanted.
@@ -51,7 +50,6 @@ pub enum Outcomes {
 
 /// An author that signed an entry.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Signer {
     /// The author's id.
     pub id: Bytes,
@@ -63,7 +61,6 @@ pub struct Signer {
 
 /// An entry that is proven to be in a certified block.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct Found {
     /// The entry's id.
     pub id: Hash,

@@ -20,7 +20,6 @@ const METHODS: &str = "GetReceipt, GetInclusionProof, GetMapProof, GetApplicantP
 
 /// The answers in a file.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Answers {
     /// Any proof but a checkpoint, with the genesis of `GetGenesis` and the body of `GetEntry`. The answer of
     /// `GetInclusionProof` becomes a receipt.

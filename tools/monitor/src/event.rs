@@ -12,7 +12,6 @@ use serde_json::Value;
 /// How urgent an event is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Severity {
     /// Proof that members or a node misbehaved.
     Critical,
@@ -37,7 +36,6 @@ macro_rules! event_types {
     ($($variant:ident $name:literal $severity:ident $doc:literal)*) => {
         /// What an event is about.
         #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-        #[non_exhaustive]
         pub enum EventType {
             $(#[doc = $doc] #[serde(rename = $name)] $variant,)*
         }
@@ -110,7 +108,6 @@ event_types! {
 
 /// Something that the monitor reports. Events contain no restricted data.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Event {
     /// The same in each delivery of this event, so that a receiver can drop repetitions.
     pub id: String,

@@ -35,7 +35,6 @@ const TIMEOUTS_PER_STEP: u32 = 5;
 
 /// What a monitor works with.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Options {
     /// The SQLite file. It is created if it does not exist.
     pub copy: PathBuf,
@@ -68,7 +67,6 @@ impl Options {
 
 /// What a copy contains.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Summary {
     /// Its last block.
     pub height: u64,

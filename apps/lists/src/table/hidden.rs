@@ -17,7 +17,6 @@ pub(super) const SHEET_TAG: &str = "sheet";
 
 /// Something that a person has to decide before a list is read.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Question {
     /// What the list has, with sheets, lines or cells.
     pub text: Bilingual,
@@ -29,7 +28,6 @@ pub struct Question {
 
 /// What a failure asks a person to decide, for front ends that say how.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Asked {
     /// Whether a sheet has to be named.
     pub sheet: bool,

@@ -16,9 +16,7 @@ use cairn_client::session::Session;
 use cairn_client::sign::new_draft;
 use cairn_client::{authors, entries, single};
 use cairn_ledger::apps::health_codes::code::rules::Filer;
-use cairn_ledger::apps::health_codes::code::{
-    APPEAL_NAMESPACE, APPEAL_OF_NAMESPACE, NAMESPACE, ORDER_NAMESPACE,
-};
+use cairn_ledger::apps::health_codes::code::{APPEAL_NAMESPACE, NAMESPACE, ORDER_NAMESPACE};
 use cairn_ledger::edition::PROTECTED_APPEALS;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::{Draft, Signer};
@@ -48,7 +46,6 @@ pub struct NewAppeal {
 
 /// An appeal that the ledger has accepted.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct Filed {
     /// The id of its entry.
     pub id: Hash,

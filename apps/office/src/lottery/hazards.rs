@@ -43,7 +43,6 @@ pub const WITHOUT_CONTACT: Intent = Intent {
 
 /// A part of the rules that can harm applicants.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Hazard {
     /// The intent with which the organiser accepts the hazard.
     pub intent: Intent,

@@ -31,7 +31,6 @@ use crate::lottery::told;
 
 /// What the ledger says about an opening that is not recorded yet.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Review {
     /// The registered names of notary, registrar, institute and organiser. An author that is not
     /// registered has its key instead.

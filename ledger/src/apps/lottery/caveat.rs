@@ -7,7 +7,6 @@ macro_rules! caveats {
     ($($name:ident, $key:literal, $text:literal;)*) => {
         /// Something that is not proven. It is displayed as a clause that follows "not proven:".
         #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-        #[non_exhaustive]
         pub enum Caveat {
             $(#[doc = concat!("Not proven: ", $text, ".")] $name,)*
         }

@@ -17,7 +17,6 @@ use crate::hash::Hash;
 
 /// The entry by which two institutions recorded something. What is not known is absent.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Source {
     /// The ledger time. A record does not have it.
     pub at_ms: Option<u64>,
@@ -29,7 +28,6 @@ pub struct Source {
 
 /// A unit that two institutions replaced by another one.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Replacement {
     /// The unit that the winner had.
     pub from: String,
@@ -47,7 +45,6 @@ pub struct Replacement {
 
 /// Everything that is known about the choice of one row.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ChoiceHistory {
     /// The unit that the row has now.
     pub unit: Option<String>,

@@ -19,7 +19,6 @@ use crate::hash::Hash;
 
 /// An attempt that members voided.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Voided {
     /// Its number, from 1.
     pub attempt: u32,
@@ -31,7 +30,6 @@ pub struct Voided {
 
 /// The facts of a lottery as a whole.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct LotteryFacts {
     /// The number of the present attempt, from 1.
     pub attempt: u32,
@@ -170,7 +168,6 @@ fn with<const N: usize>(mut caveats: Vec<Caveat>, more: [(Caveat, bool); N]) -> 
 
 /// The result of one applicant.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ApplicantFacts {
     /// The serial of the row.
     pub serial: u64,

@@ -94,7 +94,6 @@ impl Display for Party {
 
 /// Who together could have known or chosen the result of the present attempt.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Influence {
     /// What completes the seed.
     pub source: SeedSource,

@@ -34,7 +34,6 @@ pub enum OtherDraws {
 
 /// Another real lottery of the organiser.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct OtherDraw {
     /// Its id.
     pub id: Hash,

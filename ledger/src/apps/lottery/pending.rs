@@ -31,7 +31,6 @@ pub struct Ranked {
 
 /// A waiting list, and the free prizes that go to it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct WaitingList {
     /// Index of the tier that has the list.
     pub tier: u32,
@@ -50,7 +49,6 @@ impl WaitingList {
 
 /// What a lottery waits for.
 #[derive(Debug, Clone, PartialEq)]
-#[non_exhaustive]
 pub struct Pending<'a> {
     /// The next step, or the time before it.
     pub wait: Wait<'a>,

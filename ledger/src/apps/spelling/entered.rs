@@ -7,7 +7,6 @@ use super::plain;
 
 /// What a text is instead of an identity or a unit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum Flaw {
     /// A part was replaced for privacy.
     #[error("this number is masked; export the full numbers")]

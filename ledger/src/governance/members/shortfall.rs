@@ -9,7 +9,6 @@ use cairn_proto::v1;
 
 /// Why the ledger would stop after a change of members.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Shortfall {
     /// How many of the next members run.
     pub running: usize,

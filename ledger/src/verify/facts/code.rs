@@ -71,7 +71,6 @@ impl SetBy {
 
 /// A code at one time.
 #[derive(Debug, Clone, PartialEq)]
-#[non_exhaustive]
 pub struct CodeFacts {
     /// The time for which the facts hold, in milliseconds since 1970.
     pub at_ms: u64,

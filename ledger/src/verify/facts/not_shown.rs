@@ -13,7 +13,6 @@ use crate::verify::{VerifiedName, VerifiedValue};
 /// Something that a reader might take a proof to show. It is displayed as a clause that continues
 /// "it does not prove".
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum NotShown {
     /// That what was recorded is true.
     Truth,

@@ -62,7 +62,6 @@ impl fmt::Display for ValueStatus {
 
 /// The present values of an author. Each is proven to be the latest one of its name.
 #[derive(Debug, Clone, PartialEq)]
-#[non_exhaustive]
 pub struct Listing {
     /// The author's id.
     pub author: Bytes,
@@ -88,7 +87,6 @@ pub struct Listing {
 
 /// What shows that a listing lacks no name. The map cannot, because its keys are hashes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum RestsOn {
     /// The whole log was read and verified.
     Log,

@@ -9,7 +9,6 @@ use crate::chain::NEWEST_RULES;
 
 /// The check-ins that release a code, at the time of its facts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ReleaseFacts {
     /// Number of days with a check-in that the region's rule asks for.
     pub required: u32,

@@ -29,7 +29,6 @@ const MAX_BYTES: u64 = 64 << 20;
 
 /// Why a text cannot be read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Flaw {
     /// The bytes are not valid in the encoding.
     Encoding {

@@ -51,7 +51,6 @@ pub struct Change {
 
 /// Common parts of a change, which need no plan.
 #[derive(Debug, Clone, Default)]
-#[non_exhaustive]
 pub struct Edits {
     /// Numbers of members to remove.
     pub remove: Vec<u64>,

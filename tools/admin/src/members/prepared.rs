@@ -19,7 +19,6 @@ const NOT_PREPARED: RejectReason = RejectReason::MembershipNotPrepared;
 
 /// A prepared change that was made or withdrawn.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct Ended {
     /// The certified entry.
     pub status: v1::EntryStatus,

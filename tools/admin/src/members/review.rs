@@ -15,7 +15,6 @@ use crate::card;
 
 /// A draft about members, compared with the members in force.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct Review {
     /// What it changes, prepares or withdraws.
     pub changes: Vec<Bilingual>,

@@ -53,7 +53,6 @@ pub struct NewMember {
 
 /// A ledger that runs already, and the number that its next new member gets.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct Joining {
     /// The number. It is wrong if another member is added first. 0: the node finds its number when it starts.
     pub raft_id: u64,

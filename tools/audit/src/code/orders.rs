@@ -13,7 +13,6 @@ use cairn_proto::v1::{self, SignaturePurpose};
 
 /// A proven order.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Ordered {
     /// What it says.
     pub order: v1::StatusOrder,
@@ -23,7 +22,6 @@ pub struct Ordered {
 
 /// Somebody who approved an order.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Approver {
     /// The key that signed.
     pub public_key: Bytes,

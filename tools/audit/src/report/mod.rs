@@ -26,7 +26,6 @@ use cairn_ledger::hash::Hash;
 
 /// What a report is about.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub enum Subject {
     /// All entries of a period, also rejected ones.
     Period(Period),
@@ -49,7 +48,6 @@ pub struct Period {
 
 /// How a report is written.
 #[derive(Debug, Clone, Copy)]
-#[non_exhaustive]
 pub struct Options {
     /// Its language.
     pub language: Language,
@@ -72,7 +70,6 @@ impl Options {
 
 /// A finished report.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Report {
     /// The page, which needs no other file.
     pub html: String,

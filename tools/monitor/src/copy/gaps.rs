@@ -35,7 +35,6 @@ const COPIED_RECORDS: usize = 64;
 
 /// Blocks that were not replayed, and their accepted entries.
 #[derive(Debug, Clone, Copy, Serialize)]
-#[non_exhaustive]
 pub struct Gap {
     /// The first block.
     pub first_height: u64,

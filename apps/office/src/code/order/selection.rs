@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use cairn_audit::code::{mandate, states};
+use cairn_audit::code::mandate;
 use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
 use cairn_client::session::Session;

@@ -29,7 +29,6 @@ pub use crate::print::titled_list::TitledList;
 
 /// A list of results.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Kind {
     /// Everybody who has a prize now, in the order of choice if there is one.
     Winners,

@@ -36,7 +36,6 @@ const MAX_LISTED: usize = 50;
 
 /// Who gets a message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-#[non_exhaustive]
 pub enum Recipients {
     /// Everybody who has a prize now.
     #[default]
@@ -50,7 +49,6 @@ pub enum Recipients {
 
 /// What the file is made from.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct Mailing<'a> {
     /// The office's list.
     pub list: &'a Applicants,
@@ -87,7 +85,6 @@ impl<'a> Mailing<'a> {
 
 /// What was written.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Written {
     /// The number of messages.
     pub messages: usize,

@@ -238,7 +238,7 @@ impl Cohort {
     }
 
     /// The first of the `settled` rows whose value would be refused today: its line, and why.
-    pub(super) fn first_flawed(&self, settled: usize) -> Option<(u64, Bilingual)> {
+    pub(crate) fn first_flawed(&self, settled: usize) -> Option<(u64, Bilingual)> {
         let mut lost = self
             .flawed
             .iter()

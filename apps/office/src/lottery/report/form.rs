@@ -10,7 +10,6 @@ use super::words;
 /// needs a new form once reports in the present one are sealed. Forms 1 to 3 stay for the reports that the releases
 /// of 0.1.0 wrote.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-#[non_exhaustive]
 pub enum Form {
     /// Only to compare with a sealed report that names no form. It leaves out replaced units, earlier
     /// absences, other draws, and who could have chosen the result.
@@ -29,7 +28,6 @@ pub enum Form {
 
 /// A file of a report in a form with parts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Part {
     /// What the notary signs: the facts in words and numbers. It names the appendix by its hash.
     Main,

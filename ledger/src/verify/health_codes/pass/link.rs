@@ -11,7 +11,6 @@ const ROUTE: &str = "/code/";
 
 /// The content of a holder's link.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct HolderLink {
     /// The first bytes of the chain id. They detect a link that is opened on the wrong page.
     ledger: [u8; 4],
