@@ -91,7 +91,7 @@ pub use crate::raft::timing::Timing;
 pub use crate::recovery::log_repair::LogRepair;
 pub use crate::recovery::rollback::ResumeError;
 pub use crate::snapshot::erasures::{ErasureStep, PendingErasures};
-pub use crate::snapshot::rules::{SNAPSHOT_EVERY_BLOCKS, SNAPSHOT_EVERY_BYTES, SnapshotRules};
+pub use crate::snapshot::rules::SnapshotRules;
 pub use crate::stop::{StopCause, StopSignal};
 pub use crate::threads::{Io, SIMULATED_ENTRY_CACHE_BYTES};
 

@@ -35,7 +35,7 @@ impl Meter {
     }
 
     /// Begins a step, of which a part may be `done` already.
-    pub fn begin(&self, what: &'static str, done: u64, total: u64) {
+    pub(crate) fn begin(&self, what: &'static str, done: u64, total: u64) {
         let (began, report_after) = (Instant::now(), FIRST_INTERVAL);
         *locked(&self.step) = Some(Step {
             what,
@@ -48,7 +48,7 @@ impl Meter {
     }
 
     /// Counts work that was done.
-    pub fn add(&self, work: u64) {
+    pub(crate) fn add(&self, work: u64) {
         if let Some(step) = &mut *locked(&self.step) {
             step.done = step.done.saturating_add(work).min(step.total);
             let elapsed = step.began.elapsed();

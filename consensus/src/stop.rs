@@ -33,7 +33,7 @@ pub enum StopCause {
 
 impl StopCause {
     /// Whether a failed read or write may be all that is wrong, so that another state could help.
-    pub fn is_of_storage(self) -> bool {
+    pub(crate) fn is_of_storage(self) -> bool {
         matches!(
             self,
             StopCause::Storage | StopCause::DiskFull | StopCause::Apply

@@ -20,7 +20,7 @@ static MEMBERS: Domain = Domain::new("cairn v1 members");
 pub const NEWEST_RULES: u32 = edition::NEWEST;
 
 /// Length of the prefix of the chain id that identifies the ledger in a pass.
-pub const TAG_LEN: usize = 4;
+pub(crate) const TAG_LEN: usize = 4;
 
 /// The immutable facts of one ledger.
 #[derive(Debug, Clone)]
@@ -66,7 +66,7 @@ pub fn members_hash(members: &v1::MemberSet) -> Hash {
 pub type ChainTag = [u8; TAG_LEN];
 
 /// The prefix of the chain id that identifies a ledger in a pass.
-pub fn chain_tag(chain_id: &Hash) -> ChainTag {
+pub(crate) fn chain_tag(chain_id: &Hash) -> ChainTag {
     let [a, b, c, d, ..] = chain_id.0;
     [a, b, c, d]
 }

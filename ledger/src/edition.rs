@@ -89,7 +89,7 @@ pub const EASING_NEEDS_MANDATE: Feature = Feature::since(6);
 /// Check-ins only make a code's status milder.
 pub(crate) const CHECK_INS_ONLY_EASE: Feature = Feature::since(6);
 /// The entries of a lottery's record must be public.
-pub const PUBLIC_LOTTERY_RECORDS: Feature = Feature::since(6);
+pub(crate) const PUBLIC_LOTTERY_RECORDS: Feature = Feature::since(6);
 /// No change of members, and no new author, brings back a key that a member has replaced.
 pub(crate) const NO_FORMER_KEYS: Feature = Feature::since(6);
 /// The map lists each organiser's running lotteries, also those of earlier editions.
@@ -115,7 +115,7 @@ pub const RELEASES_KEEP_LAPSES: Feature = Feature::since(7);
 /// authority's log, and a rejection can end.
 pub const RECOGNITION_ACTS: Feature = Feature::since(7);
 /// An open appeal that an authority has filed does not keep another office from filing one.
-pub const UNBLOCKED_APPEALS: Feature = Feature::since(7);
+pub(crate) const UNBLOCKED_APPEALS: Feature = Feature::since(7);
 
 // Edition 8. Before it, nodes admit what its rules for codes forbid, and blocks note that for the monitor.
 

@@ -30,51 +30,51 @@ use crate::runtime::allowance;
 use crate::verify::foreign::indexes;
 
 // Authors, by the byte that their keys are made of.
-pub const ORGANISER: u8 = 1;
-pub const NOTARY: u8 = 2;
-pub const REGISTRAR: u8 = 3;
-pub const INSTITUTE: u8 = 4;
-pub const AUTHORITY: u8 = 5;
-pub const OTHER_AUTHORITY: u8 = 6;
-pub const HEALTH: u8 = 7;
-pub const OTHER_HEALTH: u8 = 8;
-pub const GOVERNMENT: u8 = 9;
+pub(crate) const ORGANISER: u8 = 1;
+pub(crate) const NOTARY: u8 = 2;
+pub(crate) const REGISTRAR: u8 = 3;
+pub(crate) const INSTITUTE: u8 = 4;
+pub(crate) const AUTHORITY: u8 = 5;
+pub(crate) const OTHER_AUTHORITY: u8 = 6;
+pub(crate) const HEALTH: u8 = 7;
+pub(crate) const OTHER_HEALTH: u8 = 8;
+pub(crate) const GOVERNMENT: u8 = 9;
 /// Registered nowhere.
-pub const STRANGER: u8 = 99;
+pub(crate) const STRANGER: u8 = 99;
 /// Members, in the order of the set.
-pub const MEMBERS: [u8; 4] = [101, 102, 103, 104];
+pub(crate) const MEMBERS: [u8; 4] = [101, 102, 103, 104];
 
 /// Their offices, under [`with_offices`].
-pub const OFFICES: [u8; 4] = [111, 112, 113, 114];
+pub(crate) const OFFICES: [u8; 4] = [111, 112, 113, 114];
 
-pub const START: u64 = 1_700_000_000_000;
+pub(crate) const START: u64 = 1_700_000_000_000;
 /// How long the entries of [`Ledger::draft`] may wait.
-pub const ENTRY_TTL: u64 = 60_000;
-pub const LIFETIME: u64 = 3_600_000;
-pub const MAX_BLOCK_ENTRIES: u32 = 16;
-pub const CHECKPOINT_EVERY_BLOCKS: u32 = 8;
-pub const CHECKPOINT_EVERY_MS: u64 = 1_000;
-pub const MAX_ENTRY_BYTES: u32 = 1 << 18;
+pub(crate) const ENTRY_TTL: u64 = 60_000;
+pub(crate) const LIFETIME: u64 = 3_600_000;
+pub(crate) const MAX_BLOCK_ENTRIES: u32 = 16;
+pub(crate) const CHECKPOINT_EVERY_BLOCKS: u32 = 8;
+pub(crate) const CHECKPOINT_EVERY_MS: u64 = 1_000;
+pub(crate) const MAX_ENTRY_BYTES: u32 = 1 << 18;
 /// Where Raft's log has each proposal of [`Ledger::apply`].
-pub const PLACE: Place = Place { term: 1, index: 1 };
+pub(crate) const PLACE: Place = Place { term: 1, index: 1 };
 /// So few that parts overflow.
 const WARM_BYTES: usize = 1 << 20;
 
 /// [`AUTHORITY`] orders here for a time, with the approval of a health office.
-pub const REGION: &str = "440100";
+pub(crate) const REGION: &str = "440100";
 /// [`AUTHORITY`] and [`OTHER_AUTHORITY`] order here, alone and without limit.
-pub const FREE_REGION: &str = "440300";
-pub const MAX_DURATION: u64 = 100_000;
+pub(crate) const FREE_REGION: &str = "440300";
+pub(crate) const MAX_DURATION: u64 = 100_000;
 
-pub fn key(n: u8) -> SigningKey {
+pub(crate) fn key(n: u8) -> SigningKey {
     SigningKey::from_bytes(&[n; 32])
 }
 
-pub fn public(n: u8) -> Bytes {
+pub(crate) fn public(n: u8) -> Bytes {
     Bytes::copy_from_slice(key(n).verifying_key().as_bytes())
 }
 
-pub fn genesis() -> v1::Genesis {
+pub(crate) fn genesis() -> v1::Genesis {
     let member = |(n, role): (u8, Role)| v1::Member {
         raft_id: u64::from(n),
         institution: format!("institution {n}"),
@@ -161,7 +161,7 @@ pub fn genesis() -> v1::Genesis {
 }
 
 /// A beacon that the tests run, with the seed key of this number: a round every 3 s since 2020.
-pub fn private_beacon(n: u8) -> v1::BeaconChain {
+pub(crate) fn private_beacon(n: u8) -> v1::BeaconChain {
     let secret = SeedSecret::from_key_material(&[n; 32]).unwrap();
     v1::BeaconChain {
         public_key: secret.public_key().to_vec().into(),
@@ -174,7 +174,7 @@ pub fn private_beacon(n: u8) -> v1::BeaconChain {
 }
 
 /// A chain in which each member has a governance key, so that members can change.
-pub fn with_offices() -> Chain {
+pub(crate) fn with_offices() -> Chain {
     let mut genesis = genesis();
     let set = genesis.members.as_mut().unwrap();
     for (member, n) in set.members.iter_mut().zip(OFFICES) {
@@ -191,23 +191,23 @@ pub fn with_offices() -> Chain {
     Chain::from_bytes(&canonical::encode(&genesis)).unwrap()
 }
 
-pub fn chain() -> Chain {
+pub(crate) fn chain() -> Chain {
     Chain::from_bytes(&canonical::encode(&genesis())).unwrap()
 }
 
 /// A state that notes the kind of each key that is read, and can fail after a number of reads.
-pub struct Watched<'a> {
+pub(crate) struct Watched<'a> {
     state: &'a MemoryState,
     pub reads: RefCell<Vec<u8>>,
     most: usize,
 }
 
 impl<'a> Watched<'a> {
-    pub fn new(state: &'a MemoryState) -> Self {
+    pub(crate) fn new(state: &'a MemoryState) -> Self {
         Self::failing_after(usize::MAX, state)
     }
 
-    pub fn failing_after(most: usize, state: &'a MemoryState) -> Self {
+    pub(crate) fn failing_after(most: usize, state: &'a MemoryState) -> Self {
         let reads = RefCell::default();
         Self { state, reads, most }
     }
@@ -253,12 +253,12 @@ pub struct Ledger {
 
 impl Ledger {
     /// With its genesis block.
-    pub fn new() -> Self {
+    pub(crate) fn new() -> Self {
         Self::of(chain())
     }
 
     /// A ledger of this chain, with its genesis block.
-    pub fn of(chain: Chain) -> Self {
+    pub(crate) fn of(chain: Chain) -> Self {
         let mut ledger = Self {
             now: chain.genesis.created_at_ms,
             state: MemoryState::default(),
@@ -272,7 +272,7 @@ impl Ledger {
     }
 
     /// An entry that could be recorded, with a nonce of its own.
-    pub fn draft(&self, kind: EntryKind, subject: &[u8], body: &impl Message) -> Draft {
+    pub(crate) fn draft(&self, kind: EntryKind, subject: &[u8], body: &impl Message) -> Draft {
         self.nonce.set(self.nonce.get() + 1);
         let mut nonce = [0; 16];
         nonce[..8].copy_from_slice(&self.nonce.get().to_be_bytes());
@@ -286,14 +286,14 @@ impl Ledger {
         }
     }
 
-    pub fn compose(&self, draft: Draft, author: u8, approvers: &[u8]) -> v1::SignedEntry {
+    pub(crate) fn compose(&self, draft: Draft, author: u8, approvers: &[u8]) -> v1::SignedEntry {
         let approvers: Vec<SigningKey> = approvers.iter().map(|n| key(*n)).collect();
         let approvers: Vec<&SigningKey> = approvers.iter().collect();
         entry::compose(&self.chain.id, draft, &key(author), &approvers)
     }
 
     /// Evidence of the document `n`, not signed yet.
-    pub fn evidence_draft(&self, n: u64) -> Draft {
+    pub(crate) fn evidence_draft(&self, n: u64) -> Draft {
         let hash = document(n);
         let body = v1::Evidence {
             hash: hash.to_bytes(),
@@ -305,12 +305,12 @@ impl Ledger {
     }
 
     /// Evidence of the document `n`.
-    pub fn evidence(&self, n: u64) -> v1::SignedEntry {
+    pub(crate) fn evidence(&self, n: u64) -> v1::SignedEntry {
         self.compose(self.evidence_draft(n), NOTARY, &[])
     }
 
     /// What a leader would propose next.
-    pub fn proposal(&self, entries: Vec<v1::SignedEntry>) -> v1::Proposal {
+    pub(crate) fn proposal(&self, entries: Vec<v1::SignedEntry>) -> v1::Proposal {
         v1::Proposal {
             timestamp_ms: self.now + 10,
             checkpoint: false,
@@ -320,7 +320,7 @@ impl Ledger {
         }
     }
 
-    pub fn caches(&self) -> Caches<'_> {
+    pub(crate) fn caches(&self) -> Caches<'_> {
         Caches {
             map: &self.cache,
             rosters: &self.rosters,
@@ -328,31 +328,31 @@ impl Ledger {
     }
 
     /// The next block, not committed.
-    pub fn apply(&self, proposal: &v1::Proposal) -> Result<Applied, ApplyError> {
+    pub(crate) fn apply(&self, proposal: &v1::Proposal) -> Result<Applied, ApplyError> {
         let proposal = Proposal::of(&self.chain, proposal.clone(), &|_| false);
         apply::apply(&self.chain, &self.state, self.caches(), &proposal, PLACE)
     }
 
-    pub fn commit(&mut self, applied: Applied) {
+    pub(crate) fn commit(&mut self, applied: Applied) {
         self.now = applied.header.timestamp_ms;
         self.state.commit(applied.writes);
     }
 
     /// Applies and commits.
-    pub fn run(&mut self, proposal: &v1::Proposal) -> Applied {
+    pub(crate) fn run(&mut self, proposal: &v1::Proposal) -> Applied {
         let applied = self.apply(proposal).unwrap();
         self.commit(applied.clone());
         applied
     }
 
     /// The next block, of these entries.
-    pub fn block(&mut self, entries: Vec<v1::SignedEntry>) -> Applied {
+    pub(crate) fn block(&mut self, entries: Vec<v1::SignedEntry>) -> Applied {
         self.run(&self.proposal(entries))
     }
 
     /// A block of one entry: its leaf, or why it was rejected. A rejection writes nothing of what the
     /// entry is about.
-    pub fn submit(&mut self, entry: v1::SignedEntry) -> Result<u64, RejectReason> {
+    pub(crate) fn submit(&mut self, entry: v1::SignedEntry) -> Result<u64, RejectReason> {
         let envelope = v1::Envelope::decode(&entry.envelope[..]).unwrap();
         let applied = self.block(vec![entry]);
         let [outcome] = &applied.outcomes[..] else {
@@ -371,29 +371,33 @@ impl Ledger {
     }
 
     /// Checks that a node which repairs its state gets exactly these records, from the essential ones.
-    pub fn assert_completed(&self) {
+    pub(crate) fn assert_completed(&self) {
         let completed = completed(&self.chain, self.state.pairs().clone()).unwrap();
         assert_eq!(completed.pairs(), self.state.pairs());
     }
 
-    pub fn tip(&self) -> records::Tip {
+    pub(crate) fn tip(&self) -> records::Tip {
         records::tip(&self.state).unwrap().unwrap()
     }
 
     /// Asserts the hash of the newest header, which covers all earlier blocks. If it changes although the
     /// test's entries are the same, a rule has changed, and that needs a new edition.
     #[track_caller]
-    pub fn assert_pinned(&self, hash: &str) {
+    pub(crate) fn assert_pinned(&self, hash: &str) {
         assert_eq!(self.tip().header_hash.to_string(), hash);
     }
 
-    pub fn map<M: Message + Default + Described>(&self, namespace: &str, raw: &[u8]) -> Option<M> {
+    pub(crate) fn map<M: Message + Default + Described>(
+        &self,
+        namespace: &str,
+        raw: &[u8],
+    ) -> Option<M> {
         let value = map::get(&self.state, &map::map_key(namespace, raw)).unwrap();
         value.map(|value| canonical::decode(&value).unwrap())
     }
 
     /// A block that is a checkpoint, cosigned by these members (by their place in the set).
-    pub fn checkpoint(&mut self, signers: &[usize]) -> v1::Checkpoint {
+    pub(crate) fn checkpoint(&mut self, signers: &[usize]) -> v1::Checkpoint {
         let mut proposal = self.proposal(vec![]);
         proposal.checkpoint = true;
         let header = self.run(&proposal).header_bytes;
@@ -401,12 +405,12 @@ impl Ledger {
     }
 
     /// A header cosigned by these members, each a millisecond after the one before.
-    pub fn certificate(&self, header: Bytes, signers: &[usize]) -> v1::Checkpoint {
+    pub(crate) fn certificate(&self, header: Bytes, signers: &[usize]) -> v1::Checkpoint {
         let at = |index: &usize| (MEMBERS[*index], self.now + 1 + *index as u64);
         certificate(&self.chain.id, header, signers.iter().map(at))
     }
 
-    pub fn receipt(&self, leaf_index: u64, checkpoint: v1::Checkpoint) -> v1::Receipt {
+    pub(crate) fn receipt(&self, leaf_index: u64, checkpoint: v1::Checkpoint) -> v1::Receipt {
         let header = v1::Header::decode(&checkpoint.header[..]).unwrap();
         let size = header.tree_size;
         let inclusion = records::prove_entry(&self.state, leaf_index, size).unwrap();
@@ -422,7 +426,7 @@ impl Ledger {
         }
     }
 
-    pub fn map_receipt(
+    pub(crate) fn map_receipt(
         &self,
         namespace: &str,
         raw: &[u8],
@@ -442,7 +446,7 @@ impl Ledger {
 }
 
 /// The keyspace that a block wrote to for its entries, beside the count of what `author` had recorded.
-pub fn written(applied: &Applied, author: &[u8]) -> Vec<u8> {
+pub(crate) fn written(applied: &Applied, author: &[u8]) -> Vec<u8> {
     let key = map::map_key(allowance::NAMESPACE, author);
     let counted = keyspace::key(keyspace::MAP_VALUE, &[key.as_bytes()]);
     let keys = applied.writes.iter().map(|(key, _)| key);
@@ -459,7 +463,7 @@ pub fn written(applied: &Applied, author: &[u8]) -> Vec<u8> {
 
 /// Why an entry was rejected. Whoever filled in a form wrongly is told the field.
 #[track_caller]
-pub fn reason(rejection: Rejection) -> RejectReason {
+pub(crate) fn reason(rejection: Rejection) -> RejectReason {
     let named =
         rejection.reason != RejectReason::FieldOutOfRange || rejection.detail.contains(": ");
     assert!(named, "{rejection:?}");
@@ -467,22 +471,22 @@ pub fn reason(rejection: Rejection) -> RejectReason {
 }
 
 /// The hash of the document `n`.
-pub fn document(n: u64) -> Hash {
+pub(crate) fn document(n: u64) -> Hash {
     hash::plain(&n.to_be_bytes())
 }
 
 /// Whether the document `n` is on the ledger.
-pub fn has_document(ledger: &Ledger, n: u64) -> bool {
+pub(crate) fn has_document(ledger: &Ledger, n: u64) -> bool {
     let state = ledger.map::<v1::EvidenceState>(evidence::NAMESPACE, document(n).as_bytes());
     state.is_some()
 }
 
-pub fn id(entry: &v1::SignedEntry) -> Hash {
+pub(crate) fn id(entry: &v1::SignedEntry) -> Hash {
     hash::plain(&entry.envelope)
 }
 
 /// A header cosigned by these keys at these times, in the order that a certificate asks for.
-pub fn certificate(
+pub(crate) fn certificate(
     chain_id: &Hash,
     header: Bytes,
     signers: impl IntoIterator<Item = (u8, u64)>,
@@ -498,7 +502,7 @@ pub fn certificate(
 }
 
 /// What [`indexes::complete`] makes of the essential ones of these records.
-pub fn completed(
+pub(crate) fn completed(
     chain: &Chain,
     records: BTreeMap<Vec<u8>, Bytes>,
 ) -> Result<MemoryState, StateError> {

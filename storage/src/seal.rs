@@ -33,7 +33,7 @@ impl Unsealed {
     }
 
     /// The stored form of the value under `key`.
-    pub fn seal(self, key: &[u8]) -> Vec<u8> {
+    pub(crate) fn seal(self, key: &[u8]) -> Vec<u8> {
         let Self(mut sealed) = self;
         let (place, value) = sealed.split_at_mut(CHECKSUM_BYTES);
         place.copy_from_slice(&checksum(key, value));

@@ -20,7 +20,7 @@ const HEADER: Bilingual<&str> = Bilingual {
     zh: "这一行是重复的标题行；请删掉这一行",
     en: "this repeats the header; delete the line",
 };
-pub const TITLE: Bilingual<&str> = Bilingual {
+pub(crate) const TITLE: Bilingual<&str> = Bilingual {
     zh: "这一行像是小标题或说明；请删掉这一行",
     en: "this looks like the title of a section, or a note; delete the line",
 };
@@ -28,6 +28,7 @@ pub const TITLE: Bilingual<&str> = Bilingual {
 /// A value, and what its list says about it.
 #[derive(Debug, Clone, Copy)]
 pub struct Cell<'a> {
+    /// The value as the list shows it.
     pub text: &'a str,
     /// Whether a workbook stores it as a date, whatever it shows.
     pub is_date: bool,
@@ -56,7 +57,9 @@ pub enum Instead {
     Lost(Flaw),
     /// It looks like this, but somebody could have such a name or number.
     Like(Flaw),
+    /// It repeats the name of its column.
     Header,
+    /// It is the title of a section, or a note.
     Title,
 }
 
@@ -77,6 +80,7 @@ impl Instead {
         !matches!(self, Instead::Lost(_)) && matches!(rule, IdentityRule::Text | IdentityRule::Name)
     }
 
+    /// What is wrong with the value, and what to do.
     pub fn describe(self) -> Bilingual {
         let flaw = match self {
             Instead::Header => return HEADER.into(),
@@ -104,14 +108,6 @@ fn check(cell: Cell<'_>) -> Result<(), Bilingual> {
     let instead = || Instead::of(cell).map(Instead::describe);
     let what = spreadsheet::corruption(cell.text).map(Bilingual::from);
     what.or_else(instead).map_or(Ok(()), Err)
-}
-
-/// The normalised identity in a cell, or what is wrong with it.
-pub fn identity<'a>(cell: Cell<'a>, rule: IdentityRule) -> Result<Cow<'a, str>, Bilingual> {
-    match spelled(cell, rule)? {
-        (identity, None) => Ok(identity),
-        (_, Some(instead)) => Err(instead.describe()),
-    }
 }
 
 /// Like [`identity`], for a list that may have recorded rows. A value that the ledger can have is returned
@@ -172,12 +168,39 @@ pub fn made_a_date(unit: &str) -> Bilingual {
     )
 }
 
+/// The normalised identity in a cell, or what is wrong with it.
+#[cfg(test)]
+pub(crate) fn identity(cell: Cell<'_>, rule: IdentityRule) -> Result<Cow<'_, str>, Bilingual> {
+    match spelled(cell, rule)? {
+        (identity, None) => Ok(identity),
+        (_, Some(instead)) => Err(instead.describe()),
+    }
+}
+
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
     use IdentityRule::{Document, Name, ResidentId};
 
     use super::*;
+
+    #[test]
+    fn mistyped_numbers_and_totals_get_no_code() {
+        let document = |field| holder(Cell::typed(field)).map_err(|what| what.en);
+        for (field, what) in [
+            ("690202196909171072", "check character is wrong"),
+            ("合计", "does not appear in document numbers"),
+            ("2", "has 8 digits or more"),
+            ("6.9E+17", "rounded"),
+            ("110105196001011000", "rounded"),
+            (" ", "1 to 100 characters"),
+        ] {
+            let error = document(field).err().unwrap_or_default();
+            assert!(error.contains(what), "{field}: {error}");
+        }
+        assert_eq!(document("p0000042<").as_deref(), Ok("P0000042"));
+        assert_eq!(document("11x").as_deref(), Ok("11X"));
+    }
 
     #[test]
     fn identities_holders_and_units_are_judged_alike() {

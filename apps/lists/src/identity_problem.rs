@@ -35,7 +35,7 @@ const TAIWAN_LETTERS: &[u8] = b"ABCDEFGHJKLMNPQRSTUVXYWZIO";
 const CREDIT_CODE: &[u8] = b"0123456789ABCDEFGHJKLMNPQRTUWXY";
 
 /// The error in both languages: what is wrong, and behind a semicolon what to do, if that is not obvious.
-pub fn describe(error: &IdentityError, written: &str) -> Bilingual {
+pub(crate) fn describe(error: &IdentityError, written: &str) -> Bilingual {
     let number = document_number(written);
     if is_old_number(&number) {
         return OLD_NUMBER.into();

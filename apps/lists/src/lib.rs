@@ -11,7 +11,6 @@
 //! | values | `entered` | what can be an identity or a unit |
 //! | | `spreadsheet` | what spreadsheet programs do to values |
 //! | | `shape`, `totals` | several values in one field; rows that name nobody |
-//! | | `holders` | numbers of identity documents |
 //! | errors | `problems`, `identity_problem` | collects invalid lines; describes invalid identities |
 //! | writing | `csv_writer` | writes CSV in which no field becomes a formula |
 //! | | `mask` | masks names and numbers for the public |
@@ -20,13 +19,12 @@
 
 pub mod csv_writer;
 pub mod entered;
-pub mod holders;
-pub mod identity_problem;
+mod identity_problem;
 pub mod mask;
 pub mod problems;
 pub mod reading;
 pub mod scanner;
-pub mod shape;
+mod shape;
 pub mod spreadsheet;
 pub mod table;
 pub mod totals;

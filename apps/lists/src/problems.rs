@@ -69,7 +69,7 @@ impl Problems {
     }
 
     /// Like [`Problems::add_bilingual`]. A line that `loses_rows` is shown before the others.
-    pub fn note(&mut self, line: u64, what: Bilingual, loses_rows: bool) {
+    pub(crate) fn note(&mut self, line: u64, what: Bilingual, loses_rows: bool) {
         self.count += 1;
         let words = words_of(&what.en);
         let known = self.kinds.iter().position(|kind| kind.words == words);
@@ -190,7 +190,7 @@ impl Problems {
     }
 
     /// The invalid lines, below a sentence that says that nothing was submitted.
-    pub fn listed(&self) -> Bilingual {
+    pub(crate) fn listed(&self) -> Bilingual {
         let lines = self.lines();
         Bilingual::new(
             format!(
@@ -232,7 +232,7 @@ impl Problems {
 }
 
 /// The problem with a row whose number of fields differs from the header.
-pub fn wrong_width(fields: usize, header: usize) -> Bilingual {
+pub(crate) fn wrong_width(fields: usize, header: usize) -> Bilingual {
     let zh = format!("这一行有 {fields} 列，标题行有 {header} 列；请对齐");
     let fields = many(fields as u64, "field");
     Bilingual::new(zh, format!("{fields}, the header has {header}"))

@@ -183,6 +183,7 @@ impl Reading {
         self
     }
 
+    /// The lines that the user has confirmed.
     pub fn confirmed(&self) -> &BTreeSet<u64> {
         &self.confirmed
     }
@@ -195,6 +196,7 @@ impl Reading {
         self.parts.contains_key(&part)
     }
 
+    /// Whether the user has decided to omit this part.
     pub fn leaves_out(&self, part: Part) -> bool {
         self.parts.get(&part) == Some(&false)
     }

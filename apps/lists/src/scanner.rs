@@ -73,7 +73,7 @@ impl<R: Read> Scans<R> {
 
     /// The next non-empty line, without zero bytes and byte order mark. None at the end. A line of more than 1 MiB
     /// is replaced by a text that is no code.
-    pub fn next_line(&mut self) -> io::Result<Option<&[u8]>> {
+    pub(crate) fn next_line(&mut self) -> io::Result<Option<&[u8]>> {
         self.line.clear();
         loop {
             let buffer = self.from.fill_buf()?;
@@ -121,7 +121,7 @@ pub fn pass_in(text: &str) -> String {
 
 /// Extracts a code from a scanned line: a pass or a redemption code. They have no lower-case letters:
 /// those come from Caps Lock.
-pub fn code_in(typed: &[u8]) -> String {
+pub(crate) fn code_in(typed: &[u8]) -> String {
     text_in(typed).to_ascii_uppercase()
 }
 

@@ -27,7 +27,7 @@ pub(crate) struct Shape {
 }
 
 impl Shape {
-    pub fn of(value: &str) -> Shape {
+    pub(crate) fn of(value: &str) -> Shape {
         let value = plain(value);
         let bytes: &[u8] = match value.as_bytes() {
             // The check character of a resident ID.

@@ -78,8 +78,11 @@ pub fn is_total(row: &StringRecord, identity: usize) -> bool {
 /// What a row of a register's list is, if it seems to be about no name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Nobody {
+    /// The names of the columns, repeated.
     Header,
+    /// The title of a section, or a note.
     Title,
+    /// A sum of other rows.
     Total,
 }
 

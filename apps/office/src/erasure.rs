@@ -293,7 +293,7 @@ async fn latest_values(
 }
 
 /// Whether the order restricts its codes at `now_ms` or later, as long as nothing else has changed them.
-pub fn restricts(order: &v1::StatusOrder, now_ms: u64) -> bool {
+pub(crate) fn restricts(order: &v1::StatusOrder, now_ms: u64) -> bool {
     let has_lapsed = (1..=now_ms).contains(&order.lapses_at_ms);
     order.on_lapse() > CodeStatus::Green || (order.status() > CodeStatus::Green && !has_lapsed)
 }

@@ -25,7 +25,7 @@
 
 pub mod code;
 pub mod erasure;
-pub mod files;
+mod files;
 pub mod gate;
 pub mod inbox;
 pub mod intake;

@@ -50,7 +50,7 @@ impl Age {
     /// Fails if the response is older than `max_age`. `None` accepts any age.
     ///
     /// A certificate from the future fails too, because a clock that is behind makes stale responses look recent.
-    pub fn check(self, max_age: Option<Duration>) -> Result<(), Failure> {
+    pub(crate) fn check(self, max_age: Option<Duration>) -> Result<(), Failure> {
         let distance_ms = self.received_ms.abs_diff(self.as_of_ms);
         if max_age.is_none_or(|max_age| Duration::from_millis(distance_ms) <= max_age) {
             return Ok(());
@@ -109,17 +109,17 @@ pub(crate) struct LastAnswer(Arc<Mutex<Option<Age>>>);
 
 impl LastAnswer {
     /// A new one, of which [`observe`] knows if it runs this task.
-    pub fn observed() -> LastAnswer {
+    pub(crate) fn observed() -> LastAnswer {
         let last = LastAnswer::default();
         let _ = OBSERVED.try_with(|sessions| sessions.borrow_mut().push(last.clone()));
         last
     }
 
-    pub fn set(&self, as_of_ms: u64) {
+    pub(crate) fn set(&self, as_of_ms: u64) {
         *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Some(Age::now(as_of_ms));
     }
 
-    pub fn get(&self) -> Option<Age> {
+    pub(crate) fn get(&self) -> Option<Age> {
         *self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

@@ -65,7 +65,7 @@ impl AuthorKey {
 ///
 /// The authors of the genesis come first. Only if none of them has the name, all registrations
 /// are read, because the map has no index of names.
-pub async fn named(session: &Session, name: &str, role: Role) -> Result<Signer, Failure> {
+pub(crate) async fn named(session: &Session, name: &str, role: Role) -> Result<Signer, Failure> {
     let genesis = session.chain.genesis.authors.iter();
     let mut authors = Vec::new();
     for id in genesis

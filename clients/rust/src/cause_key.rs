@@ -7,7 +7,7 @@
 use crate::cause::Cause;
 
 /// No node answered, and none gave a reason.
-pub const NO_ANSWER: &str = "NO_ANSWER";
+pub(crate) const NO_ANSWER: &str = "NO_ANSWER";
 /// No node has a recent certificate, or one has less than was seen before.
 pub const NODE_BEHIND: &str = "NODE_BEHIND";
 /// The newest certificate is too old to say what holds now.
@@ -15,7 +15,7 @@ pub const OLD_ANSWER: &str = "OLD_ANSWER";
 /// The entry is recorded, and its certificate is missing.
 pub const NOT_CERTIFIED: &str = "NOT_CERTIFIED";
 /// The entry was submitted, and is in no block yet.
-pub const UNDECIDED: &str = "UNDECIDED";
+pub(crate) const UNDECIDED: &str = "UNDECIDED";
 /// A certified block is not part of the ledger that nodes show now: a fork, or a restart that abandoned it.
 pub const HISTORY_CHANGED: &str = "HISTORY_CHANGED";
 /// A node's answer is false, or lacks its proof.

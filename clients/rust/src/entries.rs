@@ -138,7 +138,7 @@ pub async fn fetch(session: &Session, leaf: u64) -> Result<v1::Entry, Failure> {
 }
 
 /// The ids and envelopes of all entries of a kind, in the order of the log.
-pub async fn of_kind(
+pub(crate) async fn of_kind(
     session: &Session,
     kind: EntryKind,
 ) -> Result<Vec<(Hash, v1::Envelope)>, Failure> {

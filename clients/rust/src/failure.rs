@@ -236,7 +236,7 @@ impl Failure {
     }
 
     /// Sets the error that [`Error::source`] returns.
-    pub fn with_source(mut self, source: impl Error + Send + Sync + 'static) -> Failure {
+    pub(crate) fn with_source(mut self, source: impl Error + Send + Sync + 'static) -> Failure {
         self.0.source = Some(Arc::new(source));
         self
     }

@@ -57,7 +57,7 @@ impl Irreplaceable {
     }
 
     /// What a file with this content is. Only the beginning counts.
-    pub fn of(content: &[u8]) -> Option<Irreplaceable> {
+    pub(crate) fn of(content: &[u8]) -> Option<Irreplaceable> {
         let beginning = &content[..content.len().min(SEARCHED_FOR_KEYS)];
         // The markers are ASCII, also in a file that was saved again in another encoding.
         let ascii = beginning.iter().filter(|byte| (1..128).contains(*byte));
@@ -117,7 +117,10 @@ impl Irreplaceable {
 
 /// Fails if the file at `path` cannot be created again, unless the `new` content is of the same kind. A step that
 /// writes such content has checked the old file itself, because updating that file is its job. A key is never replaced.
-pub fn check(path: &Path, new: impl FnOnce() -> Result<Option<Irreplaceable>>) -> Result<()> {
+pub(crate) fn check(
+    path: &Path,
+    new: impl FnOnce() -> Result<Option<Irreplaceable>>,
+) -> Result<()> {
     match Irreplaceable::at(path)? {
         Some(old) if old == Irreplaceable::Key || new()? != Some(old) => Err(old.error()),
         _ => Ok(()),

@@ -102,7 +102,7 @@ fn remove_leftovers(path: &Path) {
 }
 
 /// The temporary name of a locked file that is being written.
-pub fn partial_name(path: &Path) -> PathBuf {
+pub(crate) fn partial_name(path: &Path) -> PathBuf {
     let mut name = path.as_os_str().to_owned();
     name.push(".partial");
     PathBuf::from(name)
@@ -114,12 +114,6 @@ fn own_partial_name(path: &Path) -> PathBuf {
     let mut name = path.as_os_str().to_owned();
     name.push(format!(".{}", hex::encode(system::random::<4>())));
     partial_name(Path::new(&name))
-}
-
-/// Waits until no other program creates a file in this folder, and makes others wait until the result
-/// is dropped. It is the lock that [`Locked`] holds.
-pub fn lock_folder(path: &Path) -> Result<File> {
-    cairn_files::lock_folder(folder_of(path))
 }
 
 #[cfg(test)]

@@ -48,7 +48,7 @@ enum Content {
 }
 
 /// Turns committed log entries into blocks.
-pub struct Applier {
+pub(crate) struct Applier {
     chain: Arc<Chain>,
     store: Arc<StateStore>,
     rule_caches: RuleCaches,

@@ -284,7 +284,7 @@ impl Core {
 
     /// Accepts the membership changes with which another member explains why it no longer connects
     /// to this node. They are verified, so a false claim has no effect.
-    pub fn accept_notice(&self, changes: &[v1::EpochChange]) {
+    pub(crate) fn accept_notice(&self, changes: &[v1::EpochChange]) {
         if self.shared.cosigner.learn(changes).is_ok() && self.membership_status().has_ended() {
             self.shared.released.store(true, Ordering::Relaxed);
         }

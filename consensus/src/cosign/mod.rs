@@ -77,14 +77,14 @@ use crate::peers::message_checks::clocks::{ClockEvent, OwnClock};
 
 /// The most checkpoints without certificate whose state is held as a database snapshot. Each keeps
 /// old versions in the database. Normally there is one.
-pub const MAX_PENDING_VIEWS: usize = 4;
+pub(crate) const MAX_PENDING_VIEWS: usize = 4;
 /// The most checkpoints for which cosignatures are collected at the same time.
 const MAX_CANDIDATES: usize = 64;
 /// The most cosignatures per member for checkpoints that this node has not computed yet.
 const MAX_EARLY: usize = 16;
 /// A member stops renewing its cosignature if a later block stays uncertified for this time. A
 /// renewed cosignature says that its checkpoint is the latest one that the member knows.
-pub const STALE_AFTER: Duration = Duration::from_secs(5);
+pub(crate) const STALE_AFTER: Duration = Duration::from_secs(5);
 
 /// A checkpoint that this node computed, for which it collects cosignatures.
 struct Candidate {

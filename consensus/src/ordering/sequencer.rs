@@ -45,7 +45,7 @@ use crate::types::Payload;
 /// The most proposals in flight. With only one, the disk would be idle during apply. While one is
 /// in flight, only long ones are added: the fixed cost of a block is that of ten entries, so it is
 /// better to collect short ones.
-pub const MAX_IN_FLIGHT: usize = 3;
+pub(crate) const MAX_IN_FLIGHT: usize = 3;
 /// How long the queue must be empty before an empty checkpoint certifies the last blocks.
 const IDLE_BEFORE_CHECKPOINT: Duration = Duration::from_millis(20);
 /// The time between two checkpoints while no client waits for a certificate. To make, sign and

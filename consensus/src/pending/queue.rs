@@ -20,13 +20,13 @@ use crate::pending::rejected::SubmitRejected;
 
 /// The most entries in the queue: a few full blocks. An overloaded leader therefore rejects entries
 /// within a second, instead of keeping clients waiting for a minute.
-pub const MAX_QUEUED_ENTRIES: usize = 32_768;
+pub(crate) const MAX_QUEUED_ENTRIES: usize = 32_768;
 /// The most bytes in the queue.
-pub const MAX_QUEUED_BYTES: usize = 64 << 20;
+pub(crate) const MAX_QUEUED_BYTES: usize = 64 << 20;
 /// The most blocks without certificate, before new entries are rejected.
-pub const MAX_TAIL_BLOCKS: u64 = 10_000;
+pub(crate) const MAX_TAIL_BLOCKS: u64 = 10_000;
 /// The most bytes of proposals without certificate, before new entries are rejected.
-pub const MAX_TAIL_BYTES: u64 = 64 << 20;
+pub(crate) const MAX_TAIL_BYTES: u64 = 64 << 20;
 /// A proposal with at least this many bytes is long: its fixed costs are small compared with the rest.
 pub(crate) const LONG_PROPOSAL: usize = 64 << 10;
 /// The bytes that a proposal needs for each entry beside the entry itself: tag and length.

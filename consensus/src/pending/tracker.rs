@@ -23,9 +23,9 @@ use crate::pending::waiting_time::WaitingTime;
 
 /// The most pending entries of a node: those of a few seconds at the highest rate. More are
 /// rejected.
-pub const MAX_PENDING_ENTRIES: usize = 65_536;
+pub(crate) const MAX_PENDING_ENTRIES: usize = 65_536;
 /// The most bytes of pending entries.
-pub const MAX_PENDING_BYTES: usize = 256 << 20;
+pub(crate) const MAX_PENDING_BYTES: usize = 256 << 20;
 
 #[derive(Debug)]
 struct Pending {

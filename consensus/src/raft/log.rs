@@ -59,7 +59,7 @@ impl SyncTimes {
 
 /// The Raft log, for openraft. Clones share it.
 #[derive(Clone)]
-pub struct RaftLog {
+pub(crate) struct RaftLog {
     store: Arc<LogStore>,
     cache: Arc<Mutex<EntryCache>>,
     hashes: Arc<LogHashes>,
@@ -124,7 +124,7 @@ enum Syncs {
 impl RaftLog {
     /// Opens the log on `store`. With `Io::Threads`, this starts the sync thread, which ends when
     /// the last clone is dropped.
-    pub fn new(store: Arc<LogStore>, io: Io) -> io::Result<Self> {
+    pub(crate) fn new(store: Arc<LogStore>, io: Io) -> io::Result<Self> {
         let durable = watch::Sender::new(Durable {
             next: 0,
             truncations: 0,

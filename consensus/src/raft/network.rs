@@ -38,13 +38,13 @@ use crate::types::{AppendAnswer, Types, Vote, VoteMessage, to_bytes};
 
 /// The most appends to one peer that wait for their answers: enough to use a link fully during a
 /// disk sync, and few enough to need little memory for a peer that falls behind.
-pub const MAX_APPENDS_IN_FLIGHT: usize = 8;
+pub(crate) const MAX_APPENDS_IN_FLIGHT: usize = 8;
 
 /// An append stream is restarted if its oldest request has no answer after this time.
-pub const PROGRESS_DEADLINE: Duration = Duration::from_secs(5);
+pub(crate) const PROGRESS_DEADLINE: Duration = Duration::from_secs(5);
 
 /// Creates a client for each peer.
-pub struct RaftNetworks {
+pub(crate) struct RaftNetworks {
     pub(crate) checks: MessageChecks,
     pub(crate) network: Arc<dyn Network>,
     pub(crate) guard: Arc<ErasureGuard>,
@@ -82,7 +82,7 @@ impl RaftNetworkFactory<Types> for RaftNetworks {
 
 /// Raft's client for one peer.
 #[derive(Clone)]
-pub struct Peer {
+pub(crate) struct Peer {
     checks: MessageChecks,
     target: u64,
     network: Arc<dyn Network>,

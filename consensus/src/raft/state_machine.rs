@@ -48,7 +48,7 @@ struct InFlight {
 }
 
 /// The state machine, for openraft.
-pub struct StateMachine {
+pub(crate) struct StateMachine {
     applier: Arc<Applier>,
     /// The thread that reads and verifies entries. `None` in the simulator.
     thread: Option<mpsc::Sender<Job<Entry>>>,
@@ -275,7 +275,7 @@ impl StateMachine {
 }
 
 /// Returns the newest snapshot to openraft. Apply makes the snapshots.
-pub struct Builder {
+pub(crate) struct Builder {
     snapshots: Arc<Snapshots>,
     applier: Arc<Applier>,
 }

@@ -43,7 +43,7 @@ impl History {
     }
 
     /// Whether the day's repair is used up.
-    pub fn is_limited(&self, now_ms: u64) -> bool {
+    pub(crate) fn is_limited(&self, now_ms: u64) -> bool {
         is_recent(self.limited_since_ms, now_ms)
     }
 

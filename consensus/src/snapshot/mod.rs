@@ -84,7 +84,7 @@ fn read_note(height: u64, note: &[u8]) -> Option<(Position, v1::Checkpoint)> {
 }
 
 /// openraft's snapshot data. It refers to a state on disk, and does not contain it.
-pub enum SnapshotData {
+pub(crate) enum SnapshotData {
     /// A snapshot that this node made.
     #[allow(private_interfaces)]
     Kept(Arc<StoredSnapshot>),

@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 /// The number of blocks between two snapshots: a few minutes at some 50 blocks per second.
-pub const SNAPSHOT_EVERY_BLOCKS: u64 = 5_000;
+pub(crate) const SNAPSHOT_EVERY_BLOCKS: u64 = 5_000;
 /// The bytes of proposals between two snapshots.
 /// Each snapshot flushes a memtable, which takes the apply thread about 0.2 s.
-pub const SNAPSHOT_EVERY_BYTES: u64 = 64 << 20;
+pub(crate) const SNAPSHOT_EVERY_BYTES: u64 = 64 << 20;
 
 /// The size of the Raft log: about six days of a city that checks in everybody daily.
 const LOG_BYTES: u64 = 4 << 30;

@@ -58,7 +58,11 @@ fn attempt(facts: &LotteryFacts) -> Value {
 }
 
 /// An applicant's result.
-pub fn result(checked: &Checked, facts: &ApplicantFacts, prize: Option<PrizeFacts>) -> Value {
+pub(crate) fn result(
+    checked: &Checked,
+    facts: &ApplicantFacts,
+    prize: Option<PrizeFacts>,
+) -> Value {
     let more = json!({
         "number": facts.number,
         "tier": facts.tier,

@@ -4,19 +4,16 @@
 
 use std::collections::BTreeSet;
 
-use bytes::Bytes;
 use cairn_ledger::apps::health_codes::code::DAY_MS;
 use cairn_ledger::apps::spelling::entered;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify::facts::{CodeFacts, EffectiveStatus};
 use cairn_ledger::verify::health_codes::pass::gate::{Gate, Proven, Verdict};
 use cairn_ledger::verify::health_codes::pass::rejection::{Rejection, name};
 use cairn_ledger::verify::health_codes::pass::{PackError, Pass, has_other_layout};
-use cairn_ledger::verify::health_codes::trust::{MAX_LIFETIME_MS, NextTrust, Source, Trust};
+use cairn_ledger::verify::health_codes::trust::{MAX_LIFETIME_MS, Source, Trust};
 use cairn_ledger::verify::{self, VerifiedValue};
-use cairn_proto::v1;
 use serde::Serialize;
 use serde_json::{Map, Value};
 
@@ -119,23 +116,6 @@ pub fn make(
     (pass.salt, pass.paper) = (salt.map(|salt| salt.0), is_paper);
     let value = verify::map_receipt(&chain, &receipt).map_err(invalid)?;
     Shown::of(&pass, &value, now_ms)
-}
-
-/// The trust file of one ledger, which gates may use for so many `days` after the checkpoint `newest`.
-/// `epoch_changes` begin at the genesis, and may go beyond the checkpoint. It has no rejections or recognitions.
-pub fn trust_file(
-    chain: &Chain,
-    epoch_changes: &[v1::EpochChange],
-    newest: &CertifiedCheckpoint,
-    days: u64,
-) -> Result<Bytes, PassError> {
-    let next = NextTrust::from_nodes(None, export_for(days)?, chain, epoch_changes, newest);
-    Ok(next
-        .map_err(invalid)?
-        .finish()
-        .map_err(invalid)?
-        .trust
-        .write())
 }
 
 /// An export of a file that lasts so many days.

@@ -246,7 +246,7 @@ fn stored(value: &VerifiedValue) -> Value {
 }
 
 /// A value of the map as its message, or as hex digits if it is none.
-pub fn map_message(namespace: &str, key: &[u8], value: &[u8]) -> Value {
+pub(crate) fn map_message(namespace: &str, key: &[u8], value: &[u8]) -> Value {
     let schema = schema_of(namespace, key);
     let shown = schema.and_then(|schema| write::message(schema, value));
     shown.unwrap_or_else(|| hex::encode(value).into())

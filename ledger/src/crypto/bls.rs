@@ -9,9 +9,9 @@ use blst::BLST_ERROR;
 use blst::min_sig::{PublicKey, SecretKey, Signature};
 
 /// Bytes of a compressed public key in G2.
-pub const PUBLIC_KEY_LEN: usize = 96;
+pub(crate) const PUBLIC_KEY_LEN: usize = 96;
 /// Bytes of a compressed signature in G1.
-pub const SIGNATURE_LEN: usize = 48;
+pub(crate) const SIGNATURE_LEN: usize = 48;
 
 /// Why a key or a signature was rejected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
@@ -81,7 +81,7 @@ impl SeedSecret {
 }
 
 /// Checks that `key` is a public key.
-pub fn check_public_key(key: &[u8]) -> Result<(), BlsError> {
+pub(crate) fn check_public_key(key: &[u8]) -> Result<(), BlsError> {
     public_key(key).map(|_| ())
 }
 
@@ -120,7 +120,7 @@ pub fn prove_possession(secret: &SeedSecret) -> [u8; 48] {
 }
 
 /// Checks a proof of possession.
-pub fn verify_possession(key: &[u8], proof: &[u8]) -> Result<(), BlsError> {
+pub(crate) fn verify_possession(key: &[u8], proof: &[u8]) -> Result<(), BlsError> {
     verify(key, key, POSSESSION_DST, proof)
 }
 

@@ -101,7 +101,7 @@ pub struct Disclosure {
 
 impl Disclosure {
     /// For a body of this kind, whose fields are `body`.
-    pub fn of(kind: EntryKind, body: &'static Schema, visibility: Visibility) -> Disclosure {
+    pub(crate) fn of(kind: EntryKind, body: &'static Schema, visibility: Visibility) -> Disclosure {
         let is_restricted = visibility != Visibility::Public;
         let (public, restricted) = body.fields.iter().partition(|field| match repeated(kind) {
             Repeated::Only(names) if is_restricted => names.contains(&field.name),

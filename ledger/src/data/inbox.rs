@@ -258,7 +258,7 @@ pub fn open(chain_id: &Hash, signed: &v1::SignedInboxMessage) -> Result<Message,
 }
 
 /// Verifies the signature of a query, but not its age.
-pub fn verify_query(chain_id: &Hash, query: &v1::InboxQuery) -> Result<(), InboxError> {
+pub(crate) fn verify_query(chain_id: &Hash, query: &v1::InboxQuery) -> Result<(), InboxError> {
     let signature = query.signature.as_ref().ok_or(InboxError::Signature)?;
     let data = query.at_ms.to_be_bytes();
     verify(QUERY_TAG, chain_id, signature, &data, query.at_ms)

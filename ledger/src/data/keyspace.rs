@@ -37,7 +37,7 @@ pub const RANK_OF: u8 = b'q';
 /// Lotteries in order of opening: leaf index (8) → lottery id.
 pub const LOTTERY_INDEX: u8 = b'y';
 /// Acts of authorities: the authority's id (32) ‖ index in the authority's log (8) → AuthorityAct.
-pub const ACT: u8 = b'a';
+pub(crate) const ACT: u8 = b'a';
 /// Earlier states of health codes: the code's key in the map (32) ‖ sequence (8) → ReplacedState.
 pub const HISTORY: u8 = b's';
 /// Membership changes: the new epoch (8) → EpochChange, once the chain contains its certificate.

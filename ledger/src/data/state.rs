@@ -74,12 +74,12 @@ impl<'a> Overlay<'a> {
     }
 
     /// Sets `key`.
-    pub fn put(&mut self, key: Vec<u8>, value: impl Into<Bytes>) {
+    pub(crate) fn put(&mut self, key: Vec<u8>, value: impl Into<Bytes>) {
         self.writes.insert(key, value.into());
     }
 
     /// Adds `writes` on top; many at once are faster than one by one.
-    pub fn extend(&mut self, writes: Writes) {
+    pub(crate) fn extend(&mut self, writes: Writes) {
         put_all(&mut self.writes, writes);
     }
 

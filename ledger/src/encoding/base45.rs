@@ -35,7 +35,7 @@ pub fn encode(bytes: &[u8]) -> String {
 }
 
 /// Decodes `text`, or returns `None` if it is not valid Base45.
-pub fn decode(text: &str) -> Option<Vec<u8>> {
+pub(crate) fn decode(text: &str) -> Option<Vec<u8>> {
     let mut bytes = Vec::with_capacity(text.len() / 3 * 2 + 1);
     for group in text.as_bytes().chunks(3) {
         let number = group.iter().rev().try_fold(0, |number, character| {

@@ -5,7 +5,7 @@
 //! - `authors`: registers authors, replaces their keys and revokes them.
 //! - `upgrade`: changes of the rules version.
 
-pub mod authors;
+pub(crate) mod authors;
 pub mod epochs;
 pub mod members;
 pub mod upgrade;

@@ -70,7 +70,7 @@ impl EmptyCaches {
 }
 
 /// The context in which the entries of one block are decided.
-pub struct Ctx<'a, 's> {
+pub(crate) struct Ctx<'a, 's> {
     /// The ledger.
     pub chain: &'a Chain,
     /// The block's time, milliseconds since 1970.
@@ -123,7 +123,7 @@ enum Purpose {
 
 impl<'a, 's> Ctx<'a, 's> {
     /// Creates the context for a block on top of `state`, whose map has this root.
-    pub fn new(
+    pub(crate) fn new(
         chain: &'a Chain,
         timestamp_ms: u64,
         height: u64,
@@ -262,7 +262,7 @@ impl<'a, 's> Ctx<'a, 's> {
     }
 
     /// The map's value under `namespace` and `raw`.
-    pub fn map_get(&self, namespace: &str, raw: &[u8]) -> Result<Option<Bytes>, StateError> {
+    pub(crate) fn map_get(&self, namespace: &str, raw: &[u8]) -> Result<Option<Bytes>, StateError> {
         let key = map::map_key(namespace, raw);
         if let Some(value) = self.map_changes.get(&key) {
             return Ok(Some(value.clone()));
@@ -279,7 +279,7 @@ impl<'a, 's> Ctx<'a, 's> {
 
     /// The map's values of many keys, each made with [`map::map_key`], in one read and in their
     /// order.
-    pub fn map_get_many(&self, keys: &[Hash]) -> Result<Vec<Option<Bytes>>, StateError> {
+    pub(crate) fn map_get_many(&self, keys: &[Hash]) -> Result<Vec<Option<Bytes>>, StateError> {
         let mut found = self.cache.get_many(self.state, &self.map_root, keys)?;
         if !self.map_changes.is_empty() {
             for (key, slot) in keys.iter().zip(&mut found) {
@@ -292,7 +292,7 @@ impl<'a, 's> Ctx<'a, 's> {
     }
 
     /// The map's message under `namespace` and `raw`.
-    pub fn map_message<M: Message + Default>(
+    pub(crate) fn map_message<M: Message + Default>(
         &self,
         namespace: &str,
         raw: &[u8],
@@ -305,7 +305,7 @@ impl<'a, 's> Ctx<'a, 's> {
 
     /// Sets the map's value under `namespace` and `raw`. Values must not be empty, because an empty
     /// value in a proof means absence.
-    pub fn map_put(&mut self, namespace: &str, raw: &[u8], value: Bytes) {
+    pub(crate) fn map_put(&mut self, namespace: &str, raw: &[u8], value: Bytes) {
         assert!(!value.is_empty(), "a rule wrote an empty value");
         self.map_changes.insert(map::map_key(namespace, raw), value);
     }
@@ -316,14 +316,14 @@ impl<'a, 's> Ctx<'a, 's> {
     }
 
     /// Sets the map's values of many keys, each made with [`map::map_key`].
-    pub fn map_put_many(&mut self, changes: Vec<(Hash, Bytes)>) {
+    pub(crate) fn map_put_many(&mut self, changes: Vec<(Hash, Bytes)>) {
         let valid = changes.iter().all(|(_, value)| !value.is_empty());
         assert!(valid, "a rule wrote an empty value");
         put_all(&mut self.map_changes, changes);
     }
 
     /// The changes that the block makes in the map.
-    pub fn into_map_changes(self) -> BTreeMap<Hash, Bytes> {
+    pub(crate) fn into_map_changes(self) -> BTreeMap<Hash, Bytes> {
         self.map_changes
     }
 }

@@ -17,7 +17,7 @@ use crate::hash::{self, Hash};
 /// The map's namespace: the id of an entry, under its [`raw_key`].
 pub const NAMESPACE: &str = "idempotency key";
 /// The first edition of the rules that has idempotency keys.
-pub const SINCE: u32 = IDEMPOTENCY_KEYS.first_edition();
+pub(crate) const SINCE: u32 = IDEMPOTENCY_KEYS.first_edition();
 /// What to tell a caller whose key is empty, which usually means that a variable was not set.
 pub const EMPTY_KEY: &str =
     "the idempotency key is empty: name the request, for example by its case number";

@@ -38,7 +38,7 @@ impl From<RejectReason> for Rejection {
 }
 
 /// Accepted, or the reason for the rejection.
-pub type Decided = Result<(), Rejection>;
+pub(crate) type Decided = Result<(), Rejection>;
 
 /// Why a rule ended early.
 #[derive(Debug)]

@@ -27,7 +27,7 @@ pub const SEED_KEY_NAMESPACE: &str = "author seed key";
 /// The map's namespace of cosigning keys: key → the `raft_id` (8, big-endian) of the only node that
 /// may use it. A node that replaces a lost one needs a new key: the sign guard of the old key was
 /// on the lost disk, so the new node could unknowingly sign another history.
-pub const COSIGN_KEY_NAMESPACE: &str = "cosign key";
+pub(crate) const COSIGN_KEY_NAMESPACE: &str = "cosign key";
 
 /// Finds an error in an author, except in its seed key: the field and the problem.
 pub(crate) fn problem(author: &v1::Author) -> Option<(&'static str, &'static str)> {
@@ -42,7 +42,7 @@ pub(crate) fn problem(author: &v1::Author) -> Option<(&'static str, &'static str
 
 impl Ctx<'_, '_> {
     /// The author with this id.
-    pub fn author(&self, id: &[u8]) -> Result<Option<v1::Author>, StateError> {
+    pub(crate) fn author(&self, id: &[u8]) -> Result<Option<v1::Author>, StateError> {
         self.map_message(NAMESPACE, id)
     }
 

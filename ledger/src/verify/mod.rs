@@ -80,16 +80,7 @@ pub enum VerifyError {
     Applicant(#[from] CheckError),
 }
 
-impl VerifyError {
-    /// Whether the proof is sound but too few members cosigned it.
-    pub fn is_quorum_not_met(&self) -> bool {
-        match self {
-            VerifyError::Certificate(error) => matches!(error, CertifyError::QuorumNotMet { .. }),
-            VerifyError::Members(error) => error.is_quorum_not_met(),
-            _ => false,
-        }
-    }
-}
+impl VerifyError {}
 
 /// An entry that is on the ledger.
 #[derive(Debug, Clone, PartialEq)]

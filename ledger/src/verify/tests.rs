@@ -267,20 +267,26 @@ fn a_proof_file_holds_one_proof_from_the_pinned_genesis() {
 
 #[test]
 fn a_quorum_that_is_not_met_is_distinguished_from_a_forgery() {
+    let is_quorum_not_met = |error: &VerifyError| {
+        matches!(
+            error,
+            VerifyError::Certificate(CertifyError::QuorumNotMet { .. })
+        )
+    };
     let mut ledger = ledger();
     let few = ledger.checkpoint(&[1, 2]);
     let receipt = ledger.receipt(LEAF, few.clone());
     let error = super::receipt(&ledger.chain, &receipt, None).unwrap_err();
-    assert!(error.is_quorum_not_met(), "{error}");
+    assert!(is_quorum_not_met(&error), "{error}");
     let absent = ledger.map_receipt("no such namespace", b"x", few.clone());
     let error = map_receipt(&ledger.chain, &absent).unwrap_err();
-    assert!(error.is_quorum_not_met(), "{error}");
+    assert!(is_quorum_not_met(&error), "{error}");
 
     let mut forged = receipt;
     let checkpoint = forged.checkpoint.as_mut().unwrap();
     checkpoint.cosignatures[1].cosigned_at_ms += 1;
     let error = super::receipt(&ledger.chain, &forged, None).unwrap_err();
-    assert!(!error.is_quorum_not_met(), "{error}");
+    assert!(!is_quorum_not_met(&error), "{error}");
 }
 
 #[test]

@@ -115,11 +115,6 @@ impl SimDisk {
         self.medium().latch = None;
     }
 
-    /// How many syncs were done.
-    pub fn syncs(&self) -> u64 {
-        self.medium().syncs
-    }
-
     /// Makes the next write fail; further writes are then rejected.
     pub fn fail_next_write(&self) {
         self.medium().fail_writes = true;

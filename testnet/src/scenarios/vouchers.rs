@@ -38,6 +38,7 @@ pub async fn run(scene: &mut Scene) -> anyhow::Result<()> {
     rules.full_ranking = true;
     rules.objection_window_ms = period_ms(OBJECTIONS_MS);
     rules.redemption_window_ms = REDEMPTIONS.as_millis() as u64;
+    rules.contact = Some("Lakeside Notary Office, 12345");
     let id = scene.open(&rules).await?;
     scene.invent(FAMILIES, &TIERS)?;
     let mut register = scene.commands.register(&id);

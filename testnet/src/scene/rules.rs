@@ -36,6 +36,9 @@ pub struct LotteryRules {
     pub beacon_margin_ms: u64,
     pub objection_window_ms: u64,
     pub redemption_window_ms: u64,
+    /// Whom winners ask about their prizes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub contact: Option<&'static str>,
     pub order_of_choice: bool,
     pub representatives: u32,
     pub notice_ms: u64,
@@ -85,6 +88,7 @@ impl LotteryRules {
             beacon_margin_ms: period_ms(BEACON_MARGIN_MS),
             objection_window_ms: 0,
             redemption_window_ms: 0,
+            contact: None,
             order_of_choice: false,
             representatives: 0,
             notice_ms: 0,

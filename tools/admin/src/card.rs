@@ -101,7 +101,7 @@ pub(crate) fn check_address(address: &str) -> Result<(), Failure> {
 }
 
 /// Writes a card with these tables `[[author]]` to a new file.
-pub fn write(member: &Card, authors: &[toml::Table], out: &Path) -> Result<(), Failure> {
+pub(crate) fn write(member: &Card, authors: &[toml::Table], out: &Path) -> Result<(), Failure> {
     let failed = |error: &dyn std::fmt::Display| {
         Failure::failed(format!("cannot write {}: {error}", out.display()))
     };
@@ -111,12 +111,12 @@ pub fn write(member: &Card, authors: &[toml::Table], out: &Path) -> Result<(), F
 }
 
 /// Reads a card and its authors as they are written.
-pub fn read_text(path: &Path) -> Result<(Card, Vec<toml::Table>), Failure> {
+pub(crate) fn read_text(path: &Path) -> Result<(Card, Vec<toml::Table>), Failure> {
     let CardFile { member, author } = toml_file::read(path)?;
     Ok((member, author))
 }
 
-pub fn public_part(purpose: Purpose, path: &Path) -> Result<PublicPart, Failure> {
+pub(crate) fn public_part(purpose: Purpose, path: &Path) -> Result<PublicPart, Failure> {
     PublicPart::of(purpose, key_file::of_purpose(purpose, path)?, path)
 }
 
@@ -153,7 +153,7 @@ pub fn read(path: &Path) -> Result<Contents, Failure> {
 
 impl Contents {
     /// The author that the office key becomes, unless the card has no such key or lists it among its authors.
-    pub fn office(&self) -> Option<v1::Author> {
+    pub(crate) fn office(&self) -> Option<v1::Author> {
         let key = &self.member.office_key;
         let is_listed = self.authors.iter().any(|it| it.public_key == key);
         (!key.is_empty() && !is_listed).then(|| v1::Author {
@@ -188,7 +188,7 @@ struct CardFile<M, A> {
 /// A member, as in cards and plans.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Member {
+pub(crate) struct Member {
     /// 0 in a card: the member has no number yet.
     #[serde(default)]
     raft_id: u64,
@@ -217,7 +217,7 @@ enum MemberRole {
 }
 
 impl Member {
-    pub fn format(self) -> v1::Member {
+    pub(crate) fn format(self) -> v1::Member {
         let role = match self.role {
             MemberRole::Notary => v1::Role::Notary,
             MemberRole::Government => v1::Role::Government,
@@ -240,7 +240,7 @@ impl Member {
 /// An author, as in cards and plans.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Author {
+pub(crate) struct Author {
     #[serde(deserialize_with = "hex_bytes")]
     public_key: Bytes,
     name: String,
@@ -265,7 +265,7 @@ pub(crate) enum AuthorRole {
 }
 
 impl Author {
-    pub fn format(self) -> v1::Author {
+    pub(crate) fn format(self) -> v1::Author {
         v1::Author {
             public_key: self.public_key,
             name: self.name,
@@ -277,7 +277,7 @@ impl Author {
 }
 
 impl AuthorRole {
-    pub fn format(self) -> v1::Role {
+    pub(crate) fn format(self) -> v1::Role {
         match self {
             AuthorRole::Notary => v1::Role::Notary,
             AuthorRole::Government => v1::Role::Government,

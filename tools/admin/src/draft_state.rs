@@ -19,8 +19,11 @@ pub struct Reader<'a> {
 /// A key, with its author's id and role.
 #[derive(Debug)]
 pub struct AuthorKey<'a> {
+    /// The public key.
     pub public: &'a [u8],
+    /// The author's id.
     pub id: &'a [u8],
+    /// The author's role.
     pub role: Role,
 }
 
@@ -45,6 +48,7 @@ pub enum DraftState {
     Awaits {
         /// The index of the reader's first key whose signature is needed.
         own_key: Option<usize>,
+        /// The approvals that the rules require.
         approvals: Vec<Approval>,
     },
     /// Everybody has signed.

@@ -25,4 +25,4 @@ pub mod entries;
 pub mod genesis;
 pub mod members;
 pub mod rules;
-pub mod toml_file;
+mod toml_file;

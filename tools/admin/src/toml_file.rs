@@ -10,7 +10,7 @@ use serde::de::{DeserializeOwned, Error as _};
 use serde::{Deserialize, Deserializer};
 
 /// Reads a file.
-pub fn read<T: DeserializeOwned>(path: &Path) -> Result<T, Failure> {
+pub(crate) fn read<T: DeserializeOwned>(path: &Path) -> Result<T, Failure> {
     let name = path.display();
     file::text_file::parse_toml(&file::read_toml(path)?).map_err(|mistake| {
         Failure::failed(format!("{name}: {mistake}"))
@@ -28,7 +28,7 @@ fn bytes_of(text: &str) -> Result<Bytes, &'static str> {
     bytes.map_err(|_| "must be hex digits")
 }
 
-pub fn peer_id<'de, D: Deserializer<'de>>(from: D) -> Result<Bytes, D::Error> {
+pub(crate) fn peer_id<'de, D: Deserializer<'de>>(from: D) -> Result<Bytes, D::Error> {
     let text = String::deserialize(from)?;
     let id = peer_id::parse(&text);
     let id = id.ok_or_else(|| D::Error::custom("must be a peer id, such as 12D3KooW…"))?;

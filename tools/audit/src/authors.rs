@@ -56,13 +56,9 @@ pub enum Origin {
     Leaf(u64),
 }
 
-/// Lists the authors. The progress counts blocks.
-pub async fn list(session: &Session, progress: &dyn Progress) -> Result<Authors, Failure> {
-    list_with(session, false, progress).await
-}
-
-/// Like [`list`]. With `uses_indexes`, blocks are read only if fewer than two institutions answer.
-pub async fn list_with(
+/// Lists the authors. With `uses_indexes`, blocks are read only if fewer than two institutions answer. The progress
+/// counts blocks.
+pub async fn list(
     session: &Session,
     uses_indexes: bool,
     progress: &dyn Progress,

@@ -90,7 +90,7 @@ impl Filter {
     }
 
     /// All authors that the filter names.
-    pub fn named(&mut self) -> impl Iterator<Item = &mut AuthorKey> {
+    pub(crate) fn named(&mut self) -> impl Iterator<Item = &mut AuthorKey> {
         let lists = [&mut self.authors, &mut self.approvers, &mut self.signers];
         lists.into_iter().flatten()
     }

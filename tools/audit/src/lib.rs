@@ -33,7 +33,7 @@ pub mod replay;
 pub mod report;
 pub mod scan;
 pub mod search;
-pub mod signers;
+mod signers;
 pub mod tlog;
 pub mod values;
 

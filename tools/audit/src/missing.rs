@@ -35,7 +35,7 @@ impl Missing {
     }
 
     /// Like [`Missing::of`]. `recorded` is where the entry is and whether it was accepted, if the caller knows that.
-    pub async fn find(
+    pub(crate) async fn find(
         session: &Session,
         id: &Hash,
         envelope: &v1::Envelope,

@@ -41,7 +41,7 @@ pub async fn with_register(
                     return Ok(id);
                 }
             }
-            authors::list(session, progress).await?
+            authors::list(session, false, progress).await?
         }
     };
     match &named(all)[..] {
@@ -120,7 +120,7 @@ async fn candidates(session: &Session, name: &str, role: Role) -> Result<Vec<Reg
     let newest = session.checkpoint().await?;
     let all = match authors::in_indexes(session, &newest, RequiredAnswers::One, &()).await? {
         Some(all) => all,
-        None => authors::list(session, &()).await?,
+        None => authors::list(session, false, &()).await?,
     };
     let is_candidate = |one: &Registered| {
         let has_role = [Role::Unspecified, one.author.role()].contains(&role);

@@ -69,42 +69,10 @@ impl Store for MemoryState {
     }
 }
 
-/// Replays the chain in memory, up to the newest certified block, or up to `until`. The progress
-/// counts blocks.
-pub async fn replay(
-    session: &Session,
-    until: Option<u64>,
-    bodies: &Bodies,
-    progress: &dyn Progress,
-) -> Result<Replayed, Failure> {
-    replay_under(
-        session,
-        session.checkpoint().await?,
-        until,
-        bodies,
-        progress,
-    )
-    .await
-}
-
-/// Like [`replay`], with the newest checkpoint that the caller has fetched. The result is as of that one.
-pub async fn replay_under(
-    session: &Session,
-    newest: CertifiedCheckpoint,
-    until: Option<u64>,
-    bodies: &Bodies,
-    progress: &dyn Progress,
-) -> Result<Replayed, Failure> {
-    let work = || {
-        let state = MemoryState::default();
-        replay_into(state, session, newest.clone(), until, bodies, progress)
-    };
-    session.with_each_node(work).await
-}
-
-/// Like [`replay_under`], with the state in `state`, which must be empty. It ends at the first false block:
+/// Replays the chain in `state`, which must be empty, up to `until` or else the `newest` checkpoint. The progress
+/// counts blocks. The replay ends at the first false block:
 /// [`Session::with_each_node`] repeats it with another node.
-pub async fn replay_into<S: Store + Send + 'static>(
+pub async fn replay<S: Store + Send + 'static>(
     state: S,
     session: &Session,
     newest: CertifiedCheckpoint,
@@ -200,21 +168,12 @@ impl Replayer {
         }
     }
 
-    /// Applies the block after the last one in `state`, and returns its header.
+    /// Applies the block after the last one in `state`, and returns its header and the [details](Applied::details) of
+    /// its outcomes.
     ///
     /// Fails with [`Failure::invalid_proof`] if the rules compute another block, which is then not
     /// stored. Any other failure is one of the state.
     pub fn block(
-        &self,
-        state: &mut impl Store,
-        block: &v1::Block,
-        proposal: &Proposal,
-    ) -> Result<v1::Header, Failure> {
-        Ok(self.block_with_details(state, block, proposal)?.0)
-    }
-
-    /// Like [`Replayer::block`], with the [details](Applied::details) of its outcomes.
-    pub fn block_with_details(
         &self,
         state: &mut impl Store,
         block: &v1::Block,
@@ -324,7 +283,7 @@ impl<S: Store> Replay<S> {
         proposal: &Proposal,
         checkpoint: Option<&v1::Checkpoint>,
     ) -> Result<(), Failure> {
-        let header = self.replayer.block(&mut self.state, block, proposal)?;
+        let (header, _) = self.replayer.block(&mut self.state, block, proposal)?;
         self.entries += block
             .proposal
             .as_ref()

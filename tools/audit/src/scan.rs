@@ -25,7 +25,7 @@ const MIN_SKIPPED: u64 = 64;
 const FIRST_WINDOW: u64 = 3;
 
 /// A pass over the blocks up to the checkpoint that was the newest when it began.
-pub struct Scan<'a> {
+pub(crate) struct Scan<'a> {
     plan: Plan<'a>,
     /// The newest block that a certificate has proven. After a false answer, another node continues there.
     proven: Option<Cursor>,
@@ -85,7 +85,7 @@ pub async fn last_block_before(
 
 impl<'a> Scan<'a> {
     /// Begins a scan. The progress counts blocks.
-    pub async fn new(
+    pub(crate) async fn new(
         session: &'a Session,
         filter: Filter,
         progress: &'a dyn Progress,
@@ -108,12 +108,12 @@ impl<'a> Scan<'a> {
     }
 
     /// The checkpoint up to which the scan reads.
-    pub fn newest(&self) -> &CertifiedCheckpoint {
+    pub(crate) fn newest(&self) -> &CertifiedCheckpoint {
         &self.plan.newest
     }
 
     /// Skips what the indexes do not find with `request`, which must find all that passes the filter.
-    pub async fn use_indexes(&mut self, request: v1::ListLeavesRequest) {
+    pub(crate) async fn use_indexes(&mut self, request: v1::ListLeavesRequest) {
         let needs = match self.plan.filter.takes_one_index {
             true => RequiredAnswers::One,
             false => RequiredAnswers::Two,
@@ -128,7 +128,7 @@ impl<'a> Scan<'a> {
     }
 
     /// The institutions whose indexes were used.
-    pub fn indexes(&self) -> &[String] {
+    pub(crate) fn indexes(&self) -> &[String] {
         self.indexes
             .as_ref()
             .map_or(&[], |indexes| &indexes.institutions)
@@ -165,7 +165,7 @@ impl<'a> Scan<'a> {
     }
 
     /// The next entry in the order of the blocks. None: there is no further one.
-    pub async fn next(&mut self) -> Result<Option<Found>, Failure> {
+    pub(crate) async fn next(&mut self) -> Result<Option<Found>, Failure> {
         while self.ready.is_empty() && !self.is_done {
             self.skip().await;
             if self.is_done {

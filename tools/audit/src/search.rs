@@ -157,7 +157,7 @@ impl<'a> Search<'a> {
             return Ok(());
         }
         self.progress.begin("blocks, for the list of authors");
-        let all = authors::list_with(self.session, self.uses_indexes, self.progress).await?;
+        let all = authors::list(self.session, self.uses_indexes, self.progress).await?;
         let names = all.authors.iter().map(|one| one.author.name.as_str());
         names.clone().for_each(|name| self.confirm(name));
         let Some(typed) = self.unconfirmed.first() else {

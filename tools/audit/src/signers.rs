@@ -12,14 +12,14 @@ use crate::filter::Signer;
 
 /// The signers that are known so far, by their keys. A key belongs to one author for ever.
 #[derive(Debug)]
-pub struct Signers<'a> {
+pub(crate) struct Signers<'a> {
     session: &'a Session,
     known: BTreeMap<Bytes, Signer>,
 }
 
 impl<'a> Signers<'a> {
     /// Knows the authors of the genesis.
-    pub fn new(session: &'a Session) -> Signers<'a> {
+    pub(crate) fn new(session: &'a Session) -> Signers<'a> {
         let signer = |author: &v1::Author| Signer {
             id: author.public_key.clone(),
             public_key: author.public_key.clone(),
@@ -34,7 +34,7 @@ impl<'a> Signers<'a> {
     }
 
     /// The author that has or had this key. None if the map proves that there is none.
-    pub async fn find(&mut self, key: &[u8]) -> Result<Option<Signer>, Failure> {
+    pub(crate) async fn find(&mut self, key: &[u8]) -> Result<Option<Signer>, Failure> {
         if let Some(known) = self.known.get(key) {
             return Ok(Some(known.clone()));
         }
@@ -57,7 +57,7 @@ impl<'a> Signers<'a> {
     }
 
     /// The author of a key that signed a recorded entry. Blocks have only entries of registered keys.
-    pub async fn of_entry(&mut self, key: &[u8]) -> Result<Signer, Failure> {
+    pub(crate) async fn of_entry(&mut self, key: &[u8]) -> Result<Signer, Failure> {
         self.find(key).await?.ok_or_else(|| {
             let (node, key) = (self.session.node(), hex::encode(key));
             Failure::unknown(format!(

@@ -75,12 +75,12 @@ pub(crate) struct Context<'a> {
 }
 
 impl Context<'_> {
-    pub fn height(&self) -> u64 {
+    pub(crate) fn height(&self) -> u64 {
         self.tip.borrow().height()
     }
 
     /// How many blocks after the genesis were replayed.
-    pub fn replayed_blocks(&self) -> u64 {
+    pub(crate) fn replayed_blocks(&self) -> u64 {
         let gaps = self.gaps.borrow();
         let skipped = gaps.iter().map(|it| it.last_height + 1 - it.first_height);
         let replayed_height = self.tip.borrow().replayed_height;
@@ -88,12 +88,15 @@ impl Context<'_> {
     }
 
     /// Whether nothing shows that the nodes serve restricted bodies to this monitor.
-    pub fn may_be_public(&self) -> bool {
+    pub(crate) fn may_be_public(&self) -> bool {
         self.tolerated.withheld && !self.tip.borrow().has_restricted
     }
 
     /// Whether the copy has this block.
-    pub async fn has_block(&self, checkpoint: &CertifiedCheckpoint) -> Result<bool, Failure> {
+    pub(crate) async fn has_block(
+        &self,
+        checkpoint: &CertifiedCheckpoint,
+    ) -> Result<bool, Failure> {
         let height = checkpoint.header().height;
         if height > self.height() {
             return Ok(false);
@@ -102,7 +105,7 @@ impl Context<'_> {
         Ok(ours == checkpoint.header_hash())
     }
 
-    pub fn event(
+    pub(crate) fn event(
         &self,
         event_type: EventType,
         about: &str,
@@ -113,27 +116,27 @@ impl Context<'_> {
     }
 
     /// Reports an event, unless one with its id was reported before.
-    pub async fn report(&self, event: Event) -> Result<(), Failure> {
+    pub(crate) async fn report(&self, event: Event) -> Result<(), Failure> {
         self.copy.with(move |db| outbox::add(db, &event)).await?;
         self.recorded.notify_waiters();
         Ok(())
     }
 
-    pub fn is_raised(&self, event_type: EventType, about: &str) -> bool {
+    pub(crate) fn is_raised(&self, event_type: EventType, about: &str) -> bool {
         self.conditions
             .borrow()
             .contains(&condition(event_type, about))
     }
 
     /// What the conditions of this type that have not ended are about.
-    pub fn raised(&self, event_type: EventType) -> Vec<String> {
+    pub(crate) fn raised(&self, event_type: EventType) -> Vec<String> {
         let (all, prefix) = (self.conditions.borrow(), condition(event_type, ""));
         let about = all.iter().filter_map(|name| name.strip_prefix(&prefix));
         about.map(str::to_owned).collect()
     }
 
     /// Reports a condition once, until it is resolved. It can then begin again, with another id.
-    pub async fn raise(
+    pub(crate) async fn raise(
         &self,
         (event_type, about): (EventType, &str),
         height: Option<u64>,
@@ -162,7 +165,7 @@ impl Context<'_> {
     }
 
     /// Reports the end of a condition, if it was raised, and is not flapping.
-    pub async fn resolve(
+    pub(crate) async fn resolve(
         &self,
         (event_type, about): (EventType, &str),
         message: impl Into<String>,
@@ -181,7 +184,7 @@ impl Context<'_> {
     }
 
     /// Reports that a node sent `what`, such as blocks, that do not verify.
-    pub async fn invalid_answer(
+    pub(crate) async fn invalid_answer(
         &self,
         peer: &Peer,
         what: &str,
@@ -191,7 +194,7 @@ impl Context<'_> {
     }
 
     /// Like [`Context::invalid_answer`], for a node that may no longer be asked.
-    pub async fn invalid_answer_of(
+    pub(crate) async fn invalid_answer_of(
         &self,
         node: &str,
         what: &str,
@@ -210,7 +213,7 @@ impl Context<'_> {
     }
 
     /// Ends what [`Context::invalid_answer`] reported.
-    pub async fn valid_answer(&self, peer: &Peer, what: &str) -> Result<(), Failure> {
+    pub(crate) async fn valid_answer(&self, peer: &Peer, what: &str) -> Result<(), Failure> {
         let node = &peer.address;
         let about = format!("{node}:{what}");
         let message = format!("{node} sends valid {what} again");

@@ -25,7 +25,7 @@ pub(crate) struct Deadline<'a> {
 }
 
 impl<'a> Deadline<'a> {
-    pub fn new(most: Duration, takeover: &'a dyn Fn() -> Option<Duration>) -> Deadline<'a> {
+    pub(crate) fn new(most: Duration, takeover: &'a dyn Fn() -> Option<Duration>) -> Deadline<'a> {
         Deadline {
             most,
             takeover,
@@ -35,7 +35,7 @@ impl<'a> Deadline<'a> {
     }
 
     /// Waits for one step, and cancels it at the limit.
-    pub async fn wait<T>(
+    pub(crate) async fn wait<T>(
         &self,
         what: &str,
         step: impl Future<Output = Result<T, Failure>>,
@@ -64,12 +64,12 @@ impl<'a> Deadline<'a> {
     }
 
     /// The time of the longest step.
-    pub fn longest(&self) -> Duration {
+    pub(crate) fn longest(&self) -> Duration {
         self.longest.get()
     }
 
     /// Whether a step was cancelled in favour of another node.
-    pub fn is_overtaken(&self) -> bool {
+    pub(crate) fn is_overtaken(&self) -> bool {
         self.is_overtaken.get()
     }
 }
@@ -83,7 +83,7 @@ pub(crate) struct WaitBudget {
 
 impl WaitBudget {
     /// For a transfer of any length, which may fall behind the lowest rate by `slack`.
-    pub fn at_min_rate(slack: Duration) -> WaitBudget {
+    pub(crate) fn at_min_rate(slack: Duration) -> WaitBudget {
         WaitBudget {
             left: slack,
             capacity: slack,
@@ -91,7 +91,7 @@ impl WaitBudget {
     }
 
     /// For a transfer that others wait for.
-    pub fn fixed(total: Duration) -> WaitBudget {
+    pub(crate) fn fixed(total: Duration) -> WaitBudget {
         WaitBudget {
             left: total,
             capacity: Duration::ZERO,
@@ -99,7 +99,7 @@ impl WaitBudget {
     }
 
     /// Waits for the next answer.
-    pub async fn wait<T>(
+    pub(crate) async fn wait<T>(
         &mut self,
         answer: impl Future<Output = Result<T, Failure>>,
     ) -> Result<T, Failure> {
@@ -112,7 +112,7 @@ impl WaitBudget {
         left.and(answer).unwrap_or_else(too_slow)
     }
 
-    pub fn received(&mut self, bytes: usize) {
+    pub(crate) fn received(&mut self, bytes: usize) {
         let earned = Duration::from_secs_f64(bytes as f64 / MIN_BYTES_PER_SECOND);
         self.left = self.left.max(self.capacity.min(self.left + earned));
     }

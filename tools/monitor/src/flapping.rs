@@ -17,13 +17,13 @@ pub(crate) struct Flapping(BTreeMap<String, (u32, Instant)>);
 
 impl Flapping {
     /// Notes that the cause of a condition is there, with which the condition `begins`, or goes on.
-    pub fn seen(&mut self, name: &str, begins: bool, now: Instant) {
+    pub(crate) fn seen(&mut self, name: &str, begins: bool, now: Instant) {
         let before = self.recent_repeats(name, now);
         self.0
             .insert(name.to_owned(), (before + u32::from(begins), now));
     }
 
-    pub fn may_end(&self, name: &str, now: Instant) -> bool {
+    pub(crate) fn may_end(&self, name: &str, now: Instant) -> bool {
         self.recent_repeats(name, now) <= FREE_REPEATS
     }
 

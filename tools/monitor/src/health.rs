@@ -72,7 +72,7 @@ fn as_of_ms(peer: &Peer) -> Option<u64> {
 }
 
 impl Health {
-    pub fn new(is_final: bool) -> Health {
+    pub(crate) fn new(is_final: bool) -> Health {
         Health {
             is_final,
             newest: Recency::new(),
@@ -82,7 +82,7 @@ impl Health {
         }
     }
 
-    pub async fn check(&mut self, context: &Context<'_>) -> Result<(), Failure> {
+    pub(crate) async fn check(&mut self, context: &Context<'_>) -> Result<(), Failure> {
         let (limit, verified_ms) = (context.config.silence, context.verified_ms.get());
         let newest_ms = context
             .peers
@@ -183,7 +183,7 @@ impl Health {
         }
     }
 
-    pub async fn measure(
+    pub(crate) async fn measure(
         &mut self,
         context: &Context<'_>,
         metrics: &Metrics,

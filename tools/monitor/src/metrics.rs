@@ -98,7 +98,7 @@ impl Metrics {
     }
 
     /// Serves the metrics until the runtime ends. Returns the address, whose port may have been 0.
-    pub async fn serve(&self, address: SocketAddr) -> Result<SocketAddr, Failure> {
+    pub(crate) async fn serve(&self, address: SocketAddr) -> Result<SocketAddr, Failure> {
         let failed = |error| Failure::failed(format!("cannot serve metrics at {address}: {error}"));
         let listener = TcpListener::bind(address).await.map_err(failed)?;
         let address = listener.local_addr().map_err(failed)?;
@@ -114,14 +114,14 @@ impl Metrics {
         Ok(address)
     }
 
-    pub fn set_copy(&self, tip: &Tip, verified_ms: u64, newest_ms: u64) {
+    pub(crate) fn set_copy(&self, tip: &Tip, verified_ms: u64, newest_ms: u64) {
         set(&self.height, tip.height());
         set(&self.replayed_height, tip.replayed_height);
         set(&self.verified, verified_ms / 1_000);
         set(&self.newest, newest_ms / 1_000);
     }
 
-    pub fn set_node(&self, peer: &Peer) {
+    pub(crate) fn set_node(&self, peer: &Peer) {
         let (node, view) = (label("node", &peer.address), peer.view());
         set(&self.node_up.get_or_create(&node), view.is_some().into());
         if let Some(view) = view {
@@ -129,7 +129,7 @@ impl Metrics {
         }
     }
 
-    pub fn count_events(&self, counts: &Counts, config: &Config) {
+    pub(crate) fn count_events(&self, counts: &Counts, config: &Config) {
         if let Some(noticed_at) = counts.critical_at {
             self.critical.set(noticed_at);
         }

@@ -57,7 +57,7 @@ pub(crate) struct Peer {
 
 impl Peer {
     /// Fails if the address or the certificates can never work.
-    pub fn new(settings: &Settings, address: &str) -> Result<Peer, Failure> {
+    pub(crate) fn new(settings: &Settings, address: &str) -> Result<Peer, Failure> {
         let settings = settings.alone(address, ANSWER_WITHIN);
         Nodes::new(&settings)?;
         Ok(Peer {
@@ -78,7 +78,7 @@ impl Peer {
     }
 
     /// Asks for the newest certificate.
-    pub async fn poll(&self) {
+    pub(crate) async fn poll(&self) {
         let began = Instant::now();
         let answer = async {
             let session = match self.session.get() {
@@ -109,7 +109,7 @@ impl Peer {
     }
 
     /// What the node shows now, if it answers.
-    pub fn view(&self) -> Option<View<'_>> {
+    pub(crate) fn view(&self) -> Option<View<'_>> {
         let checkpoint = self.checkpoint.borrow().clone();
         Some(View {
             peer: self,
@@ -119,12 +119,12 @@ impl Peer {
     }
 
     /// Whether its last turn to send blocks has failed.
-    pub fn has_failed(&self) -> bool {
+    pub(crate) fn has_failed(&self) -> bool {
         matches!(self.last_turn.get(), Some((TurnEnd::Failed, _)))
     }
 
     /// Whether it was found to have another history than the copy.
-    pub fn has_diverged(&self) -> bool {
+    pub(crate) fn has_diverged(&self) -> bool {
         self.compared.get().is_some_and(|(_, agrees)| !agrees)
     }
 }
@@ -149,7 +149,7 @@ pub(crate) struct View<'a> {
 }
 
 impl View<'_> {
-    pub fn height(&self) -> u64 {
+    pub(crate) fn height(&self) -> u64 {
         self.checkpoint.header().height
     }
 }

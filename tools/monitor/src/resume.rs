@@ -151,7 +151,7 @@ impl Replay {
             let replaying = spawn_blocking(move || {
                 for block in &batch {
                     let proposal = verified_proposal(&chain, block);
-                    let header = self.replayer.block(&mut self.state, block, &proposal)?;
+                    let (header, _) = self.replayer.block(&mut self.state, block, &proposal)?;
                     self.height = header.height;
                 }
                 Ok::<_, Failure>(self)

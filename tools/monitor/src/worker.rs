@@ -18,7 +18,7 @@ pub(crate) struct Worker<S> {
 }
 
 impl<S: Send + 'static> Worker<S> {
-    pub fn start(name: &str, state: S) -> Result<Worker<S>, Failure> {
+    pub(crate) fn start(name: &str, state: S) -> Result<Worker<S>, Failure> {
         let (sender, jobs) = channel::<Job<S>>();
         let builder = thread::Builder::new().name(name.to_owned());
         let thread = builder.spawn(move || jobs.into_iter().for_each(|job| job(&state)));
@@ -29,7 +29,10 @@ impl<S: Send + 'static> Worker<S> {
     }
 
     /// Begins `work` at once. It is finished also if the result is not awaited.
-    pub fn run<T, F>(&self, work: F) -> impl Future<Output = Result<T, Failure>> + use<S, T, F>
+    pub(crate) fn run<T, F>(
+        &self,
+        work: F,
+    ) -> impl Future<Output = Result<T, Failure>> + use<S, T, F>
     where
         T: Send + 'static,
         F: FnOnce(&S) -> Result<T, Failure> + Send + 'static,

@@ -102,7 +102,7 @@ pub async fn draft(State(desk): State<Arc<Desk>>, sent: Sent) -> Response {
             plan: Some(path),
             cards: cards.collect(),
         };
-        let next = members::next(set.clone(), &change)?;
+        let next = members::next(set.clone(), &change, &members::Edits::default())?;
         if members::differences(&set, &next).is_empty() {
             return Err(DeskError::message(
                 "没有任何变化。请选择加入或退出的机构。",

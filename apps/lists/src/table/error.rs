@@ -91,7 +91,7 @@ impl TableError {
     }
 
     /// The message in both languages.
-    pub fn describe(&self) -> Bilingual {
+    pub(crate) fn describe(&self) -> Bilingual {
         let zh = match self {
             TableError::Io(error) if error.kind() == std::io::ErrorKind::FileTooLarge => {
                 match error.get_ref().and_then(|inner| inner.downcast_ref()) {

@@ -41,7 +41,7 @@ pub(super) struct Header {
 
 impl Header {
     /// The row with this index alone.
-    pub fn single(rows: &[First], at: usize) -> Header {
+    pub(crate) fn single(rows: &[First], at: usize) -> Header {
         let row = &rows[at];
         let columns = 0..row.fields.len();
         Header {
@@ -52,7 +52,7 @@ impl Header {
     }
 
     /// The row with this index, and those below it that continue it.
-    pub fn from(rows: &[First], at: usize, wanted: &[&str]) -> Header {
+    pub(crate) fn from(rows: &[First], at: usize, wanted: &[&str]) -> Header {
         let mut header = Header::single(rows, at);
         let pairs = rows[at..].iter().zip(&rows[at + 1..]).take(MAX_ROWS - 1);
         for (above, row) in pairs {
@@ -65,19 +65,19 @@ impl Header {
     }
 
     /// The first header that names all `wanted` columns.
-    pub fn naming(rows: &[First], wanted: &[&str]) -> Option<Header> {
+    pub(crate) fn naming(rows: &[First], wanted: &[&str]) -> Option<Header> {
         let both = |at| [Header::from(rows, at, wanted), Header::single(rows, at)];
         (0..rows.len())
             .flat_map(both)
             .find(|header| header.has_all(wanted))
     }
 
-    pub fn has_all(&self, wanted: &[&str]) -> bool {
+    pub(crate) fn has_all(&self, wanted: &[&str]) -> bool {
         wanted.iter().all(|name| !self.places(name).is_empty())
     }
 
     /// Number of columns with a name.
-    pub fn named(&self) -> usize {
+    pub(crate) fn named(&self) -> usize {
         self.names.iter().filter(|name| !name.is_empty()).count()
     }
 
@@ -146,7 +146,7 @@ impl Header {
 
     /// The columns with this name. Width and hidden characters make no difference. If no other name fits
     /// better, neither does case, nor do blanks, hyphens and underscores.
-    pub fn places(&self, wanted: &str) -> Vec<usize> {
+    pub(crate) fn places(&self, wanted: &str) -> Vec<usize> {
         let wanted = plain(wanted);
         let all = |fits: &dyn Fn(&str) -> bool| -> Vec<usize> {
             let names = self.names.iter().enumerate();

@@ -18,7 +18,7 @@ pub(super) struct Workbook {
 
 impl Workbook {
     /// The book must have a sheet with this index.
-    pub fn new(book: Book, reading: Reading, at: usize) -> Workbook {
+    pub(crate) fn new(book: Book, reading: Reading, at: usize) -> Workbook {
         let mut workbook = Workbook {
             book,
             reading,
@@ -29,29 +29,29 @@ impl Workbook {
         workbook
     }
 
-    pub fn turn_to(&mut self, at: usize) {
+    pub(crate) fn turn_to(&mut self, at: usize) {
         self.at = at;
         let mut columns = self.sheet().columns();
         columns.retain(|column| !self.leaves_out_column(*column));
         self.columns = columns;
     }
 
-    pub fn sheet(&self) -> &Sheet {
+    pub(crate) fn sheet(&self) -> &Sheet {
         &self.book.sheets[self.at]
     }
 
     /// The sheets with content that are not read.
-    pub fn other_sheets(&self) -> impl Iterator<Item = &Sheet> {
+    pub(crate) fn other_sheets(&self) -> impl Iterator<Item = &Sheet> {
         let all = self.book.sheets.iter().enumerate();
         all.filter(|(at, _)| *at != self.at).map(|(_, sheet)| sheet)
     }
 
-    pub fn leaves_out_column(&self, column: u16) -> bool {
+    pub(crate) fn leaves_out_column(&self, column: u16) -> bool {
         self.sheet().hides_column(column) && self.reading.leaves_out(Part::HiddenColumns)
     }
 
     /// Whether these cells, a whole row, belong to `part`.
-    pub fn is_in(&self, row: &[Cell], part: Part) -> bool {
+    pub(crate) fn is_in(&self, row: &[Cell], part: Part) -> bool {
         match part {
             Part::HiddenRows => row.first().is_some_and(|it| self.sheet().hides_row(it.row)),
             Part::StruckRows => {
@@ -62,12 +62,12 @@ impl Workbook {
         }
     }
 
-    pub fn leaves_out_row(&self, row: &[Cell]) -> bool {
+    pub(crate) fn leaves_out_row(&self, row: &[Cell]) -> bool {
         let mut parts = [Part::HiddenRows, Part::StruckRows].into_iter();
         parts.any(|part| self.reading.leaves_out(part) && self.is_in(row, part))
     }
 
-    pub fn rows(&self) -> SheetRows<'_> {
+    pub(crate) fn rows(&self) -> SheetRows<'_> {
         SheetRows {
             workbook: self,
             rest: self.sheet().cells(),
@@ -90,7 +90,7 @@ pub(super) struct SheetRows<'a> {
 impl SheetRows<'_> {
     /// Reads the next row with content and the marks of its fields, and returns its line. Counts the rows
     /// without cells before it as `empty`.
-    pub fn next_row(
+    pub(crate) fn next_row(
         &mut self,
         row: &mut StringRecord,
         marks: &mut Vec<Marks>,

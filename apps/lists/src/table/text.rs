@@ -39,7 +39,10 @@ pub(super) struct Text {
 }
 
 impl Text {
-    pub fn new(bytes: Vec<u8>, encoding: Option<&'static Encoding>) -> Result<Text, TableError> {
+    pub(crate) fn new(
+        bytes: Vec<u8>,
+        encoding: Option<&'static Encoding>,
+    ) -> Result<Text, TableError> {
         // Converting takes memory for both forms.
         if bytes.len() > MAX_BYTES / 2
             && (bytes.contains(&0) || std::str::from_utf8(&bytes).is_err())
@@ -66,7 +69,7 @@ impl Text {
     }
 
     /// Fails if a quotation mark is never closed, or a line is too long for a list.
-    pub fn check(&self) -> Result<(), TableError> {
+    pub(crate) fn check(&self) -> Result<(), TableError> {
         // The CSV parser takes eight bytes for each field of a row.
         if self.text.len() > MAX_LINE
             && let Some(at) = self.text.split('\n').position(|line| line.len() > MAX_LINE)
@@ -78,11 +81,11 @@ impl Text {
     }
 
     /// A number that the number of rows does not exceed.
-    pub fn most_rows(&self) -> usize {
+    pub(crate) fn most_rows(&self) -> usize {
         self.text.bytes().filter(|byte| *byte == b'\n').count() + 1
     }
 
-    pub fn rows(&self) -> TextRows<'_> {
+    pub(crate) fn rows(&self) -> TextRows<'_> {
         let mut rows = TextRows {
             text: &self.text,
             delimiter: self.delimiter,
@@ -117,7 +120,7 @@ pub(super) struct TextRows<'a> {
 
 impl TextRows<'_> {
     /// Reads the next row with content, and returns its first line. Counts rows of delimiters as `empty`.
-    pub fn next_row(
+    pub(crate) fn next_row(
         &mut self,
         row: &mut StringRecord,
         empty: &mut u64,
@@ -142,7 +145,7 @@ impl TextRows<'_> {
     }
 
     /// Whether a stray quotation mark joins cells or lines in the row that was read last.
-    pub fn has_stray_quote(&self) -> bool {
+    pub(crate) fn has_stray_quote(&self) -> bool {
         let end = usize::try_from(self.reader.position().byte()).unwrap_or(usize::MAX);
         let row = self.text.get(self.counted..end).unwrap_or_default();
         stray_quote(row, self.delimiter).is_some()

@@ -7,7 +7,7 @@ use super::error::{Result, damaged};
 pub(super) struct Fields<'a>(pub &'a [u8]);
 
 impl<'a> Fields<'a> {
-    pub fn bytes(&mut self, count: usize) -> Result<&'a [u8]> {
+    pub(crate) fn bytes(&mut self, count: usize) -> Result<&'a [u8]> {
         let split = self.0.split_at_checked(count);
         let (bytes, rest) = split.ok_or_else(|| damaged("a record is cut off"))?;
         self.0 = rest;
@@ -15,7 +15,7 @@ impl<'a> Fields<'a> {
     }
 
     /// The fields behind the next `count` bytes.
-    pub fn after(mut self, count: usize) -> Result<Fields<'a>> {
+    pub(crate) fn after(mut self, count: usize) -> Result<Fields<'a>> {
         self.bytes(count).map(|_| self)
     }
 
@@ -24,24 +24,24 @@ impl<'a> Fields<'a> {
         Ok(std::array::from_fn(|at| bytes[at]))
     }
 
-    pub fn u8(&mut self) -> Result<u8> {
+    pub(crate) fn u8(&mut self) -> Result<u8> {
         self.array().map(u8::from_le_bytes)
     }
 
-    pub fn u16(&mut self) -> Result<u16> {
+    pub(crate) fn u16(&mut self) -> Result<u16> {
         self.array().map(u16::from_le_bytes)
     }
 
-    pub fn u32(&mut self) -> Result<u32> {
+    pub(crate) fn u32(&mut self) -> Result<u32> {
         self.array().map(u32::from_le_bytes)
     }
 
-    pub fn f64(&mut self) -> Result<f64> {
+    pub(crate) fn f64(&mut self) -> Result<f64> {
         self.array().map(f64::from_le_bytes)
     }
 
     /// A number in four bytes (MS-XLS, 2.5.217).
-    pub fn short_number(&mut self) -> Result<f64> {
+    pub(crate) fn short_number(&mut self) -> Result<f64> {
         let bits = self.u32()?;
         let number = match bits & 2 {
             0 => f64::from_bits(u64::from(bits & !3) << 32),

@@ -17,30 +17,30 @@ pub(super) const ITEM: usize = 256;
 pub(crate) struct Marks(u8);
 
 impl Marks {
-    pub const NONE: Marks = Marks(0);
+    pub(crate) const NONE: Marks = Marks(0);
     /// It stores a date or a time.
-    pub const DATE: Marks = Marks(1);
+    pub(crate) const DATE: Marks = Marks(1);
     /// Its text is struck out, or a part of it.
-    pub const STRUCK: Marks = Marks(2);
+    pub(crate) const STRUCK: Marks = Marks(2);
     /// Its text cannot be seen: it has the colour of the background, its format shows nothing, or a merged
     /// cell covers it.
-    pub const UNSEEN: Marks = Marks(4);
+    pub(crate) const UNSEEN: Marks = Marks(4);
     /// It is a formula without a stored result.
-    pub const UNCOMPUTED: Marks = Marks(8);
+    pub(crate) const UNCOMPUTED: Marks = Marks(8);
     /// Its format cannot be applied, so the text is the stored value.
-    pub const UNFORMATTED: Marks = Marks(16);
+    pub(crate) const UNFORMATTED: Marks = Marks(16);
     /// It is merged with cells to its right.
-    pub const WIDE: Marks = Marks(32);
+    pub(crate) const WIDE: Marks = Marks(32);
     /// It is a further part of a merged cell, and repeats its text.
-    pub const CONTINUED: Marks = Marks(64);
+    pub(crate) const CONTINUED: Marks = Marks(64);
 
     /// Whether any of the marks `others` is set.
-    pub fn has(self, others: Marks) -> bool {
+    pub(crate) fn has(self, others: Marks) -> bool {
         self.0 & others.0 != 0
     }
 
     /// These marks if `is_set`, and otherwise none.
-    pub fn when(self, is_set: bool) -> Marks {
+    pub(crate) fn when(self, is_set: bool) -> Marks {
         if is_set { self } else { Marks::NONE }
     }
 }
@@ -77,12 +77,12 @@ pub(crate) struct Cell {
 
 impl Cell {
     /// The number of its row, as spreadsheet programs show it.
-    pub fn line(&self) -> u64 {
+    pub(crate) fn line(&self) -> u64 {
         u64::from(self.row) + 1
     }
 
     /// Its name, such as B3.
-    pub fn name(&self) -> String {
+    pub(crate) fn name(&self) -> String {
         format!("{}{}", column_name(self.column), self.line())
     }
 }
@@ -130,17 +130,17 @@ pub(crate) struct Sheet {
 
 impl Sheet {
     /// All cells with content, by row and column.
-    pub fn cells(&self) -> &[Cell] {
+    pub(crate) fn cells(&self) -> &[Cell] {
         &self.cells
     }
 
     /// The cells of each row with content.
-    pub fn rows(&self) -> impl Iterator<Item = &[Cell]> {
+    pub(crate) fn rows(&self) -> impl Iterator<Item = &[Cell]> {
         self.cells.chunk_by(|one, next| one.row == next.row)
     }
 
     /// The columns with content, in ascending order.
-    pub fn columns(&self) -> Vec<u16> {
+    pub(crate) fn columns(&self) -> Vec<u16> {
         let mut is_used = vec![false; 1 << u16::BITS];
         for cell in &self.cells {
             is_used[usize::from(cell.column)] = true;
@@ -150,11 +150,11 @@ impl Sheet {
             .collect()
     }
 
-    pub fn hides_row(&self, row: u32) -> bool {
+    pub(crate) fn hides_row(&self, row: u32) -> bool {
         contains(&self.hidden_rows, row)
     }
 
-    pub fn hides_column(&self, column: u16) -> bool {
+    pub(crate) fn hides_column(&self, column: u16) -> bool {
         contains(&self.hidden_columns, column.into())
     }
 
@@ -200,12 +200,12 @@ pub(crate) struct Book {
 
 impl Book {
     /// The text of a cell.
-    pub fn text(&self, cell: &Cell) -> &str {
+    pub(crate) fn text(&self, cell: &Cell) -> &str {
         self.get(cell.text)
     }
 
     /// The text of a cell, with its line breaks.
-    pub fn lines(&self, cell: &Cell) -> Cow<'_, str> {
+    pub(crate) fn lines(&self, cell: &Cell) -> Cow<'_, str> {
         self.with_breaks(cell.text)
     }
 

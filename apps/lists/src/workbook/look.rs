@@ -39,7 +39,7 @@ pub(super) struct Looks {
 }
 
 impl Looks {
-    pub fn new(calendar: Calendar) -> Looks {
+    pub(crate) fn new(calendar: Calendar) -> Looks {
         Looks {
             calendar,
             formats: HashMap::new(),
@@ -50,12 +50,12 @@ impl Looks {
     }
 
     /// See [`Mode::is_corrected`](super::Mode::is_corrected).
-    pub fn is_corrected(&self) -> bool {
+    pub(crate) fn is_corrected(&self) -> bool {
         self.calendar.mode.is_corrected
     }
 
     /// Defines a number format, before the styles that use it.
-    pub fn add_format(&mut self, book: &mut Book, id: u32, code: &str) -> Result<()> {
+    pub(crate) fn add_format(&mut self, book: &mut Book, id: u32, code: &str) -> Result<()> {
         book.charge(ITEM * (1 + code.len()))?;
         let format = Format::new(Some(code), self.calendar);
         self.formats.insert(id, Rc::new(format));
@@ -63,7 +63,7 @@ impl Looks {
     }
 
     /// Adds the next style, with the marks of its font.
-    pub fn add_style(&mut self, book: &mut Book, format: u32, marks: Marks) -> Result<()> {
+    pub(crate) fn add_style(&mut self, book: &mut Book, format: u32, marks: Marks) -> Result<()> {
         book.charge(ITEM)?;
         let new = || Rc::new(Format::new(built_in(format), self.calendar));
         let format = self.formats.entry(format).or_insert_with(new);
@@ -72,14 +72,14 @@ impl Looks {
     }
 
     /// Adds the next shared string.
-    pub fn add_string(&mut self, book: &mut Book, text: &str, marks: Marks) -> Result<()> {
+    pub(crate) fn add_string(&mut self, book: &mut Book, text: &str, marks: Marks) -> Result<()> {
         book.charge(size_of::<(Stored, Marks)>())?;
         self.strings.push((book.store(text)?, marks));
         Ok(())
     }
 
     /// Adds the cell at this row and column to the current sheet.
-    pub fn put(
+    pub(crate) fn put(
         &self,
         book: &mut Book,
         at: (u32, u32),
@@ -130,7 +130,7 @@ pub(super) struct Formulas {
 
 impl Formulas {
     /// Like [`Looks::put`], for the result of a formula.
-    pub fn put(
+    pub(crate) fn put(
         &mut self,
         book: &mut Book,
         looks: &Looks,
@@ -153,7 +153,7 @@ impl Formulas {
     }
 
     /// Adds the remaining cells. `is_computed`: the file says that a program has computed its formulas.
-    pub fn end(self, book: &mut Book, looks: &Looks, is_computed: bool) -> Result<()> {
+    pub(crate) fn end(self, book: &mut Book, looks: &Looks, is_computed: bool) -> Result<()> {
         let is_computed = is_computed || self.has_result;
         for (at, style, result) in self.doubtful {
             let value = if is_computed {

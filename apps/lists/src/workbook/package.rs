@@ -34,7 +34,7 @@ pub(super) struct Tag<'a>(&'a BytesStart<'a>);
 
 impl<'a> Tag<'a> {
     /// The attribute with this name, whatever its prefix.
-    pub fn get(self, name: &str) -> Option<Cow<'a, str>> {
+    pub(crate) fn get(self, name: &str) -> Option<Cow<'a, str>> {
         let mut all = self.0.attributes();
         let mut all = all.with_checks(false).map_while(|it| it.ok());
         let value = all
@@ -46,11 +46,11 @@ impl<'a> Tag<'a> {
         }
     }
 
-    pub fn number<T: FromStr>(self, name: &str) -> Option<T> {
+    pub(crate) fn number<T: FromStr>(self, name: &str) -> Option<T> {
         self.get(name)?.trim().parse().ok()
     }
 
-    pub fn flag(self, name: &str) -> Option<bool> {
+    pub(crate) fn flag(self, name: &str) -> Option<bool> {
         self.get(name).map(|it| matches!(&*it, "1" | "true"))
     }
 }
@@ -67,7 +67,7 @@ pub(super) struct Parts {
 
 impl Parts {
     /// The path of the sheet with this id. None if it has no cells, like a chart.
-    pub fn sheet(&self, id: &str) -> Result<Option<&str>> {
+    pub(crate) fn sheet(&self, id: &str) -> Result<Option<&str>> {
         // Old modules of macros are listed as sheets without a part.
         if id.is_empty() {
             return Ok(None);
@@ -90,7 +90,7 @@ pub(super) struct Package<'a> {
 }
 
 impl<'a> Package<'a> {
-    pub fn open(bytes: &'a [u8], skips_choices: bool) -> Result<Package<'a>> {
+    pub(crate) fn open(bytes: &'a [u8], skips_choices: bool) -> Result<Package<'a>> {
         let archive = ZipArchive::new(Cursor::new(bytes)).map_err(damaged)?;
         let names = archive.file_names().enumerate();
         let names = names.filter_map(|(at, name)| Some((key(&name.ok()?), at)));
@@ -102,12 +102,15 @@ impl<'a> Package<'a> {
         })
     }
 
-    pub fn has(&self, name: &str) -> bool {
+    pub(crate) fn has(&self, name: &str) -> bool {
         self.names.contains_key(&key(name))
     }
 
     /// The bytes of a part. Fails at once if there would be too many.
-    pub fn part(&mut self, name: &str) -> Result<BufReader<Bounded<impl Read + use<'_, 'a>>>> {
+    pub(crate) fn part(
+        &mut self,
+        name: &str,
+    ) -> Result<BufReader<Bounded<impl Read + use<'_, 'a>>>> {
         let index = self.names.get(&key(name));
         let index = *index.ok_or_else(|| damaged(format_args!("{name} is missing")))?;
         let part = self.archive.by_index(index).map_err(damaged)?;
@@ -125,7 +128,7 @@ impl<'a> Package<'a> {
     }
 
     /// Shows each piece of an XML part to `visit`.
-    pub fn walk(
+    pub(crate) fn walk(
         &mut self,
         name: &str,
         mut visit: impl FnMut(Node<'_>) -> Result<()>,
@@ -185,7 +188,7 @@ impl<'a> Package<'a> {
     }
 
     /// Finds the parts of a workbook of Excel.
-    pub fn parts(&mut self) -> Result<Parts> {
+    pub(crate) fn parts(&mut self) -> Result<Parts> {
         let of_kind = |links: &HashMap<String, (String, String)>, wanted: &str| {
             let found = links.values().find(|(kind, _)| kind == wanted);
             found.map(|(_, path)| path.clone())
@@ -273,7 +276,7 @@ pub(super) struct Bounded<R> {
 }
 
 impl<R> Bounded<R> {
-    pub fn next_piece(&mut self) {
+    pub(crate) fn next_piece(&mut self) {
         self.piece = 0;
     }
 }

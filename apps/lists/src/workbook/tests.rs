@@ -172,7 +172,7 @@ fn text_of_excel_5_is_read_only_in_a_stated_encoding() {
         ))
     };
     assert_eq!(with(936).unwrap(), [["甲"]]);
-    assert!(with(0).unwrap_err().contains("does not state the encoding"));
+    assert!(with(0).unwrap_err().contains(super::FORMATS.en));
 }
 
 #[test]

@@ -27,7 +27,7 @@ pub(super) struct Record<'a> {
 
 impl<'a> Record<'a> {
     /// The record with which `stream` begins.
-    pub fn first(mut stream: Fields<'a>) -> Result<Record<'a>> {
+    pub(crate) fn first(mut stream: Fields<'a>) -> Result<Record<'a>> {
         let (kind, len) = (stream.u16()?, stream.u16()?);
         Ok(Record {
             kind,
@@ -36,7 +36,7 @@ impl<'a> Record<'a> {
         })
     }
 
-    pub fn next(&self) -> Result<Record<'a>> {
+    pub(crate) fn next(&self) -> Result<Record<'a>> {
         Record::first(self.rest)
     }
 
@@ -48,7 +48,7 @@ impl<'a> Record<'a> {
     }
 
     /// Whether fields are left, here or in a record that continues this one.
-    pub fn has_more(&mut self) -> bool {
+    pub(crate) fn has_more(&mut self) -> bool {
         while self.go_on() {}
         !self.fields.0.is_empty()
     }
@@ -59,13 +59,17 @@ impl<'a> Record<'a> {
     }
 
     /// The next two bytes, which may be in a record that continues this one.
-    pub fn word(&mut self) -> Result<u16> {
+    pub(crate) fn word(&mut self) -> Result<u16> {
         Ok(u16::from_le_bytes([self.byte()?, self.byte()?]))
     }
 
     /// A text of `len` characters, and the fonts of its parts (MS-XLS, 2.5.293). Files before Excel 97
     /// have one `code_page` instead of Unicode.
-    pub fn text(&mut self, len: u16, code_page: Option<CodePage>) -> Result<(String, Vec<u16>)> {
+    pub(crate) fn text(
+        &mut self,
+        len: u16,
+        code_page: Option<CodePage>,
+    ) -> Result<(String, Vec<u16>)> {
         let len = usize::from(len);
         if let Some(page) = code_page {
             let bytes = self.fields.bytes(len)?;

@@ -48,7 +48,7 @@ pub(super) struct Overlay {
 }
 
 impl Overlay {
-    pub fn take(&mut self, node: Node<'_>) {
+    pub(crate) fn take(&mut self, node: Node<'_>) {
         match node {
             Node::Open("strike", tag) => self.changes_text |= strikes(tag),
             Node::Open("numFmt", tag) => self.changes_text |= tag.number("numFmtId") != Some(0),
@@ -59,7 +59,7 @@ impl Overlay {
     }
 
     /// Whether it strikes out, hides or changes a text.
-    pub fn matters(&self) -> bool {
+    pub(crate) fn matters(&self) -> bool {
         self.changes_text || self.is_white && !self.is_filled
     }
 }

@@ -28,7 +28,7 @@ use super::edition;
 
 /// Filing an appeal that blocks or replaces other appeals for the same code and order. Before edition 8, the rules
 /// accept such an appeal from a party to the order.
-pub const DISPLACE_APPEALS: Intent = Intent {
+pub(crate) const DISPLACE_APPEALS: Intent = Intent {
     key: "DISPLACES_APPEALS",
     option: "displace-appeals",
 };

@@ -10,7 +10,7 @@ use std::fmt::Display;
 use std::path::{Path, PathBuf};
 
 use cairn_client::failure::Failure;
-use cairn_client::file::{self, Locked};
+use cairn_client::file::Locked;
 use cairn_client::language::Bilingual;
 use cairn_client::private_file;
 use cairn_ledger::apps::spelling::plain;
@@ -250,12 +250,7 @@ pub fn holders(list: &ListSource, column: &str) -> Result<Vec<Person>, Failure> 
 }
 
 /// Writes a new file of codes that only its owner can read, and syncs it to disk.
-pub fn create(path: &Path, codes: &[NewCode]) -> Result<(), Failure> {
-    create_locked(&file::lock(path)?, codes, &Holders::default())
-}
-
-/// Like [`create`], for a caller that has the lock.
-pub(super) fn create_locked(
+pub(super) fn create(
     locked: &Locked,
     codes: &[NewCode],
     holders: &Holders<'_>,
@@ -407,6 +402,8 @@ pub fn refuse<'a>(headings: impl IntoIterator<Item = &'a str>) -> Result<(), &'s
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
+    use cairn_client::file;
+
     use cairn_lists::spreadsheet;
 
     use super::*;
@@ -444,6 +441,8 @@ mod tests {
                 salt,
             })
         };
+        let create =
+            |path: &Path, codes: &[NewCode]| create(&file::lock(path)?, codes, &Holders::default());
         create(&path, &codes(None)).unwrap();
         let expected = [([1; 32], 2), ([2; 32], 3)].map(|(code, line)| Listed { code, line });
         assert_eq!(read(&path).unwrap(), expected);
@@ -472,7 +471,7 @@ mod tests {
             code: [n; 32],
             salt: Some([n + 2; 32]),
         });
-        create_locked(&file::lock(&path).unwrap(), &codes, &Holders(&people)).unwrap();
+        create(&file::lock(&path).unwrap(), &codes, &Holders(&people)).unwrap();
         let text = std::fs::read_to_string(&path).unwrap();
         let ends: Vec<_> = text
             .lines()

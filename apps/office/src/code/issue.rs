@@ -36,7 +36,7 @@ use super::codes_file::{self, Holders, NewCode, Person};
 use super::people::{self, Held};
 
 /// Issuing codes to holders without checking whether the authority has issued codes to them before.
-pub const SECOND_CODES: Intent = Intent {
+pub(crate) const SECOND_CODES: Intent = Intent {
     key: "SECOND_CODES",
     option: "second-codes",
 };
@@ -263,7 +263,7 @@ fn codes(what: &Issue) -> Result<(Vec<Bound>, bool), Failure> {
         )));
     }
     if !is_continued {
-        codes_file::create_locked(&locked, &codes, &holders)?;
+        codes_file::create(&locked, &codes, &holders)?;
     }
     let mut people = people.into_iter().flatten();
     let bound = codes.into_iter().map(|NewCode { code, salt }| {
@@ -275,11 +275,7 @@ fn codes(what: &Issue) -> Result<(Vec<Bound>, bool), Failure> {
 
 /// Divides codes among entries in the order of the map, so that each entry changes few of its pages.
 fn chunks(mut codes: Vec<Bound>) -> Vec<Vec<Bound>> {
-    // An earlier release that continues this run looks up only these. They come last, so that it fails
-    // instead of taking the run for complete.
-    codes.sort_unstable();
-    let last: BTreeSet<_> = codes.chunks(MAX_CHUNK_CODES).map(|it| it[0].0).collect();
-    codes.sort_by_cached_key(|(code, _)| (last.contains(code), map::map_key(NAMESPACE, code)));
+    codes.sort_by_cached_key(|(code, _)| map::map_key(NAMESPACE, code));
     let mut chunks: Vec<Vec<Bound>> = codes.chunks(MAX_CHUNK_CODES).map(Vec::from).collect();
     chunks.iter_mut().for_each(|chunk| chunk.sort_unstable());
     chunks
@@ -437,19 +433,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn entries_follow_the_map_and_end_with_the_codes_that_earlier_releases_look_up() {
-        let mut codes = Vec::from_iter((0..10_000_u32).map(|n| (plain(&n.to_be_bytes()).0, None)));
+    fn entries_follow_the_map() {
+        let codes = Vec::from_iter((0..10_000_u32).map(|n| (plain(&n.to_be_bytes()).0, None)));
         let chunks = chunks(codes.clone());
         let keys = |at: usize| chunks[at].iter().map(|it| map::map_key(NAMESPACE, &it.0));
         assert!(keys(0).max() < keys(1).min());
         assert!(chunks.iter().all(|chunk| chunk.is_sorted()));
-        codes.sort_unstable();
-        assert!(
-            codes
-                .iter()
-                .step_by(MAX_CHUNK_CODES)
-                .all(|it| chunks[2].contains(it))
-        );
         assert_eq!(
             BTreeSet::from_iter(chunks.concat()),
             BTreeSet::from_iter(codes)

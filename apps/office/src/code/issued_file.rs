@@ -52,7 +52,7 @@ pub(super) struct Rows<'a> {
 pub(super) struct Index(HashMap<String, Vec<usize>>);
 
 impl Index {
-    pub fn of(people: &[Person]) -> Index {
+    pub(crate) fn of(people: &[Person]) -> Index {
         let mut index = HashMap::<String, Vec<usize>>::new();
         for (at, (_, number)) in people.iter().enumerate() {
             let masked = beside::masked(number).to_ascii_uppercase();
@@ -65,7 +65,7 @@ impl Index {
     }
 
     /// Adds the rows of a file. Fails with the lines that may belong to one of the people and cannot be read.
-    pub fn read<'a>(&'a self, file: &'a Path, found: &mut Rows<'a>) -> Result<(), Failure> {
+    pub(crate) fn read<'a>(&'a self, file: &'a Path, found: &mut Rows<'a>) -> Result<(), Failure> {
         let failed = |error: TableError| error.failure(file);
         let table = codes_file::issued_table(&ListSource::from(file).unchecked())?;
         let code_column = table.column(CODE).map_err(failed)?;

@@ -11,7 +11,7 @@ use super::codes_file::{List, Listed};
 
 /// The proven states of the listed codes that belong to `region`. The others are added to the
 /// problems.
-pub async fn of_region(
+pub(crate) async fn of_region(
     session: &Session,
     region: &str,
     listed: &List,

@@ -9,7 +9,7 @@ pub mod codes_file;
 pub mod handout;
 pub mod issue;
 mod issued_file;
-pub mod listed;
+pub(crate) mod listed;
 pub mod order;
 pub mod people;
 pub mod recognise;

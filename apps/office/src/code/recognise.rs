@@ -25,40 +25,10 @@ use super::edition;
 
 /// Ending or replacing a recognition or a rejection that the authority's mandate does not cover, which the rules
 /// accept before edition 8. Also rejecting an order before edition 7, where the mandate's limits do not apply.
-pub const EXCEED_MANDATE: Intent = Intent {
+pub(crate) const EXCEED_MANDATE: Intent = Intent {
     key: "EXCEEDS_MANDATE",
     option: "exceed-mandate",
 };
-
-/// Records that a region recognises statuses of another ledger. Its lists may be in any order.
-pub async fn recognise(
-    session: &Session,
-    authority: &dyn Signer,
-    recognition: &mut v1::Recognition,
-) -> Result<v1::EntryStatus, Failure> {
-    let statement = Statement::recognition(recognition);
-    statement.record(session, authority, &[]).await
-}
-
-/// Ends the recognition of another ledger now.
-pub async fn revoke(
-    session: &Session,
-    authority: &dyn Signer,
-    revoke: &v1::RecognitionRevoke,
-) -> Result<v1::EntryStatus, Failure> {
-    let statement = Statement::revocation(revoke);
-    statement.record(session, authority, &[]).await
-}
-
-/// Records that a region does not recognise an order, or ends that.
-pub async fn reject_order(
-    session: &Session,
-    authority: &dyn Signer,
-    rejection: &v1::OrderRejection,
-) -> Result<v1::EntryStatus, Failure> {
-    let statement = Statement::rejection(rejection);
-    statement.record(session, authority, &[]).await
-}
 
 /// One of these statements, for callers that get it approved.
 #[derive(Debug)]

@@ -3,5 +3,5 @@
 //! - `json_file`: files with one JSON object.
 //! - `beside`: the columns that match an output with the office's list.
 
-pub mod beside;
-pub mod json_file;
+pub(crate) mod beside;
+pub(crate) mod json_file;

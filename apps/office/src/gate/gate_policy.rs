@@ -13,7 +13,7 @@ use cairn_ledger::verify::health_codes::pass::gate::GatePolicy;
 use toml::value::Datetime;
 
 /// Reads the policy in the file `path`.
-pub fn read(path: &Path) -> Result<GatePolicy, Failure> {
+pub(crate) fn read(path: &Path) -> Result<GatePolicy, Failure> {
     let name = path.display();
     let policy = parse(&file::read_toml(path)?);
     policy.map_err(|mistake| Failure::usage(format!("the policy {name}: {mistake}")))

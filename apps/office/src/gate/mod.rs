@@ -4,6 +4,6 @@
 //! decisions mean for gates.
 
 pub mod gate_needs;
-pub mod gate_policy;
+pub(crate) mod gate_policy;
 pub mod running_gate;
 pub mod trust;

@@ -60,14 +60,6 @@ pub fn read(path: &Path, pinned: Option<&Hash>) -> Result<Trust, Failure> {
     }
 }
 
-/// Writes the current members, with their proof from the genesis on, and the regions' rejections and recognitions to
-/// the file `out`. Fails if `out` has another ledger that `what` omits or contradicts.
-pub async fn export(session: &Session, what: &Export, out: &Path) -> Result<Trust, Failure> {
-    let next = export_with(session, what, &[], false, out).await?;
-    check_searched(&next, !what.rejections.is_empty())?;
-    Ok(next.trust)
-}
-
 /// Fails if an export could not search for rejections and recognitions, unless the caller has named them.
 pub fn check_searched(next: &Renewed, has_named: bool) -> Result<(), Failure> {
     if has_named || !next.notices.contains(&Notice::NotSearched) {
@@ -77,8 +69,9 @@ pub fn check_searched(next: &Renewed, has_named: bool) -> Result<(), Failure> {
     Err(Failure::failed(message.to_owned()).because(Cause::Incomplete))
 }
 
-/// Like [`export`], and names these recognitions: a region, and the chain id of the other ledger.
-pub async fn export_with(
+/// Writes the current members, with their proof from the genesis on, and the regions' rejections and recognitions to
+/// the file `out`. Each of the `recognitions` is a region, and the chain id of the other ledger.
+pub async fn export(
     session: &Session,
     what: &Export,
     recognitions: &[(String, Hash)],

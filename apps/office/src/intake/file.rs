@@ -113,7 +113,7 @@ impl JournalFile {
     }
 
     /// The journal's path.
-    pub fn path(&self) -> &Path {
+    pub(crate) fn path(&self) -> &Path {
         &self.path
     }
 
@@ -126,7 +126,7 @@ impl JournalFile {
 
     /// Appends records, and returns when all of them are synced to disk. Fails for an observation if the
     /// clock is behind the journal.
-    pub fn add(
+    pub(crate) fn add(
         &mut self,
         station: &SigningKey,
         records: impl IntoIterator<Item = Said>,

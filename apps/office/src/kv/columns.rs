@@ -43,7 +43,7 @@ pub(super) struct Columns {
 
 impl Columns {
     /// Finds the header and the columns.
-    pub fn find(table: Table, headings: &Headings) -> Result<(Table, Columns), TableError> {
+    pub(crate) fn find(table: Table, headings: &Headings) -> Result<(Table, Columns), TableError> {
         let mut wanted = vec![headings.name()];
         wanted.extend(headings.values.iter().map(String::as_str));
         wanted.extend(headings.values.is_empty().then_some(VALUE));
@@ -74,26 +74,26 @@ impl Columns {
     }
 
     /// Whether the column is read.
-    pub fn uses(&self, at: usize) -> bool {
+    pub(crate) fn uses(&self, at: usize) -> bool {
         [Some(self.name), self.if_version, self.listed_version].contains(&Some(at))
             || self.values.iter().any(|(_, place)| *place == at)
     }
 
     /// The text of a field that a listing has marked. It counts exactly, and is not checked. Blanks before the mark
     /// are not part of it.
-    pub fn marked<'r>(&self, row: &'r StringRecord, at: usize) -> Option<&'r str> {
+    pub(crate) fn marked<'r>(&self, row: &'r StringRecord, at: usize) -> Option<&'r str> {
         let field = self.listed_version.and(row.get(at))?;
         field.trim_start().strip_prefix(MARK)
     }
 
     /// The text of a field. Blanks around it count only if it is marked.
-    pub fn text<'r>(&self, row: &'r StringRecord, at: usize) -> &'r str {
+    pub(crate) fn text<'r>(&self, row: &'r StringRecord, at: usize) -> &'r str {
         let marked = self.marked(row, at);
         marked.unwrap_or_else(|| row.get(at).unwrap_or_default().trim())
     }
 
     /// The value of a row. It is empty if all of its fields are.
-    pub fn value(&self, row: &StringRecord) -> Bytes {
+    pub(crate) fn value(&self, row: &StringRecord) -> Bytes {
         if let [(_, at)] = self.values[..] {
             return Bytes::copy_from_slice(self.text(row, at).as_bytes());
         }

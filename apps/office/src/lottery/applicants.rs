@@ -74,7 +74,7 @@ impl Applicants {
     }
 
     /// Reads the file. Fails if a row is invalid, or if the rules allow fewer rows.
-    pub fn read(
+    pub(crate) fn read(
         &self,
         lottery: &Proven,
         registrar_tag_key: &TagKey,
@@ -224,7 +224,7 @@ impl Applicants {
     }
 
     /// The file, as messages name it.
-    pub fn name(&self) -> String {
+    pub(crate) fn name(&self) -> String {
         self.list.path.display().to_string()
     }
 

@@ -45,7 +45,7 @@ pub mod issue;
 mod likeness;
 pub mod objections;
 pub mod open;
-pub mod own_list;
+pub(crate) mod own_list;
 pub mod present;
 pub mod promote;
 pub mod publish;

@@ -46,12 +46,8 @@ pub struct Review {
 
 /// Reads rules from a TOML file, and checks them as nodes do, as far as that needs no other state than
 /// the edition of the ledger's rules. A list of units that they name is read from their folder.
-pub async fn read_rules(session: &Session, path: &Path) -> Result<v1::LotteryOpen, Failure> {
-    read_rules_with(session, path, |units| Offer::read(&units.into())).await
-}
-
-/// Like [`read_rules`]. `read_offer` reads the list of units, with what a person has decided about it.
-pub async fn read_rules_with(
+/// `read_offer` reads the list of units, with what a person has decided about it.
+pub async fn read_rules(
     session: &Session,
     path: &Path,
     read_offer: impl Fn(&Path) -> Result<Offer, Failure>,
@@ -182,7 +178,7 @@ pub async fn open(
 }
 
 /// Signs the opening as the organiser. Fails if the rules have a hazard whose intent is not in `intended`.
-pub async fn sign(
+pub(crate) async fn sign(
     session: &Session,
     rules: &v1::LotteryOpen,
     intended: &[Intent],

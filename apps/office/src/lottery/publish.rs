@@ -17,7 +17,7 @@ use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, EntryKind, LotteryStage};
 
-pub use crate::lottery::queries::ranking::ranking;
+pub(crate) use crate::lottery::queries::ranking::ranking;
 
 /// How much of a result is published.
 #[derive(Debug)]

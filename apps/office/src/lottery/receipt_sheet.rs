@@ -98,24 +98,20 @@ pub struct Sheets<'a> {
 }
 
 impl Sheets<'_> {
-    /// Writes the sheet to print beside the receipt at `path`, and adds it to the stack.
-    pub fn write(&self, file: &ReceiptFile, path: &Path) -> Result<(), Failure> {
-        self.write_for("", file, path)
-    }
-
-    /// Like [`Sheets::write`], with the applicant's name, by which the office hands the sheet out.
+    /// Writes the sheet to print beside the receipt at `path`, and adds it to the stack. The office hands the sheet
+    /// out by the applicant's `name`, which may be empty.
     #[expect(
         clippy::disallowed_methods,
         reason = "a result, which does not depend on the old content"
     )]
-    pub fn write_for(&self, name: &str, file: &ReceiptFile, path: &Path) -> Result<(), Failure> {
+    pub fn write(&self, name: &str, file: &ReceiptFile, path: &Path) -> Result<(), Failure> {
         let path = path.with_extension("html");
         let failed =
             |why: &dyn std::fmt::Display| Failure::failed(format!("{}: {why}", path.display()));
         let serial = file.receipt.serial;
         let cell = self.lottery.zip(self.cells.get(&serial));
         let listed = cell.and_then(|(lottery, cell)| Listed::of(lottery, *cell));
-        let sheet = content_for(name, self.node, file, self.about, self.lottery, listed);
+        let sheet = content(name, self.node, file, self.about, self.lottery, listed);
         let sheet = sheet.ok_or_else(|| failed(&"the identity is too long for a QR code"))?;
         let page = html(std::slice::from_ref(&sheet));
         private_file::write_lazily(&path, |file| file.write_all(page.as_bytes()))
@@ -125,7 +121,7 @@ impl Sheets<'_> {
     }
 }
 
-/// The names in this column of the office's list, by serial, for [`Sheets::write_for`].
+/// The names in this column of the office's list, by serial, for [`Sheets::write`].
 pub fn names(
     lottery: &Proven,
     receipts: &Path,
@@ -161,19 +157,6 @@ pub async fn cells(
     }
 }
 
-/// Renders the sheet, for [`html`]. `node` is the URL of the page for browsers. `lottery` is the
-/// state, if it is known, and `listed` what the applicant checks on the list. None if the receipt is too
-/// long for a QR code.
-pub fn content(
-    node: &str,
-    file: &ReceiptFile,
-    about: &About,
-    lottery: Option<&v1::LotteryState>,
-    listed: Option<Listed>,
-) -> Option<String> {
-    content_for("", node, file, about, lottery, listed)
-}
-
 /// The link that opens a receipt on the page for browsers with this URL.
 pub(crate) fn link(page: &str, file: &ReceiptFile) -> serde_json::Result<String> {
     let receipt = URL_SAFE_NO_PAD.encode(file.without_proof()?);
@@ -183,7 +166,9 @@ pub(crate) fn link(page: &str, file: &ReceiptFile) -> serde_json::Result<String>
     ))
 }
 
-fn content_for(
+/// Renders the sheet, for [`html`]. `node` is the URL of the web UI. `lottery` is the state, if it is known, and
+/// `listed` what the applicant checks on the list. None if the receipt is too long for a QR code.
+fn content(
     name: &str,
     node: &str,
     file: &ReceiptFile,
@@ -296,7 +281,7 @@ fn notice(lottery: &v1::LotteryState, about: &About) -> Option<(String, String)>
 }
 
 /// The HTML document with these sheets.
-pub fn html(sheets: &[String]) -> String {
+pub(crate) fn html(sheets: &[String]) -> String {
     paper::document(TITLE, sheets)
 }
 
@@ -349,7 +334,7 @@ impl<'a> Stack<'a> {
     }
 
     /// Adds a sheet, and writes a file if it is full.
-    pub fn add(&self, serial: u64, sheet: String) -> io::Result<()> {
+    pub(crate) fn add(&self, serial: u64, sheet: String) -> io::Result<()> {
         let mut sheets = self.sheets.lock().unwrap_or_else(PoisonError::into_inner);
         let is_apart = |(last, _): &(u64, String)| {
             let mut breaks = self.breaks.iter();
@@ -445,7 +430,7 @@ mod tests {
             office: "住房局".to_owned(),
             ..About::default()
         };
-        content("https://notary.example", &file, &about, lottery, listed).unwrap()
+        content("", "https://notary.example", &file, &about, lottery, listed).unwrap()
     }
 
     #[test]

@@ -35,7 +35,7 @@ use crate::lottery::files::tag_key::{self, Office};
 pub use super::reregister::{Differences, differences};
 
 /// The registrar creates holder keys, and can therefore redeem the prizes.
-pub const WITH_HOLDER_KEYS: Intent = Intent {
+pub(crate) const WITH_HOLDER_KEYS: Intent = Intent {
     key: "HOLDER_KEYS_MISSING",
     option: "with-holder-keys",
 };

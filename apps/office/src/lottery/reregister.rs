@@ -27,7 +27,7 @@ use crate::lottery::queries::compare_roster::{Finding, Findings, OnLedger, diffe
 use crate::lottery::queries::ledger_rows::LedgerRows;
 
 /// The corrected list.
-pub struct Corrected<'a> {
+pub(crate) struct Corrected<'a> {
     /// Its file.
     pub applicants: &'a Applicants,
     /// The people in it.
@@ -40,7 +40,7 @@ pub struct Corrected<'a> {
 
 /// The whole roster by serial: registered rows, also removed ones, and the new ones behind them.
 #[derive(Debug)]
-pub struct Continued {
+pub(crate) struct Continued {
     /// Whose rows they are.
     pub cohort: Cohort,
     /// The rows' tags.
@@ -48,7 +48,7 @@ pub struct Continued {
 }
 
 /// Matches the corrected list with the rows that are registered in the lottery.
-pub async fn match_lines(
+pub(crate) async fn match_lines(
     session: &Session,
     lottery_id: &Hash,
     list: &Corrected<'_>,

@@ -47,7 +47,7 @@ impl Source {
     }
 
     /// Checks early that the source fits the lottery's beacon, before a step starts to wait.
-    pub fn check(&self, lottery: &Proven) -> Result<(), Failure> {
+    pub(crate) fn check(&self, lottery: &Proven) -> Result<(), Failure> {
         let id = lottery.id;
         match self {
             Source::Own(secret)

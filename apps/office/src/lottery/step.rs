@@ -46,7 +46,7 @@ pub(super) struct Step<'a> {
 impl Step<'_> {
     /// Signs and submits the entry, and waits until it is certified. One that the rules would reject
     /// is not submitted.
-    pub async fn submit(
+    pub(crate) async fn submit(
         self,
         session: &Session,
         author: &dyn Signer,
@@ -57,7 +57,7 @@ impl Step<'_> {
     }
 
     /// Like [`Step::submit`], for an entry that refers to a document, which is recorded first.
-    pub async fn submit_citing(
+    pub(crate) async fn submit_citing(
         self,
         session: &Session,
         author: &dyn Signer,

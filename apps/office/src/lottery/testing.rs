@@ -12,21 +12,21 @@ use cairn_lists::table::Table;
 use super::files::cohort::RowRules;
 use super::files::receipts::{About, Receipt, Writer};
 
-pub fn table(csv: &str) -> Table {
+pub(crate) fn table(csv: &str) -> Table {
     Table::from_bytes(csv.as_bytes(), None).unwrap()
 }
 
-pub fn key() -> TagKey {
+pub(crate) fn key() -> TagKey {
     TagKey::new(&[1; 32], &Hash([9; 32]))
 }
 
-pub fn rules(identity: IdentityRule) -> RowRules {
+pub(crate) fn rules(identity: IdentityRule) -> RowRules {
     let tiers = ["north", "south"].map(str::to_owned).to_vec();
     RowRules { identity, tiers }
 }
 
 /// Writes a list with the receipts of these people, who have no holder keys.
-pub fn write_list(path: &Path, lottery_id: Hash, people: &[&str]) {
+pub(crate) fn write_list(path: &Path, lottery_id: Hash, people: &[&str]) {
     let about = About {
         lottery_id,
         ..About::default()

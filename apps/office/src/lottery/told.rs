@@ -430,13 +430,13 @@ pub fn hearing(hearing: Hearing) -> Option<Bilingual> {
 }
 
 /// Something that is not proven, as a clause that follows "not proven:".
-pub fn caveat(caveat: Caveat) -> Bilingual {
+pub(crate) fn caveat(caveat: Caveat) -> Bilingual {
     let zh = terms::CAVEAT.get(caveat.key());
     Bilingual::new(zh.map_or(caveat.text(), |text| text.zh), caveat.text())
 }
 
 /// How people name a row.
-pub fn row(name: RowName) -> Bilingual {
+pub(crate) fn row(name: RowName) -> Bilingual {
     let zh = match name {
         RowName::Number(number) => format!("{number} 号"),
         RowName::Serial(serial) => format!("序号 {serial} "),

@@ -20,7 +20,7 @@ use cairn_proto::v1;
 use crate::lottery::queries::list;
 
 /// Without the absentees, too few institutions contribute to a closed lottery.
-pub const TOO_FEW_CONTRIBUTORS: Intent = Intent {
+pub(crate) const TOO_FEW_CONTRIBUTORS: Intent = Intent {
     key: "TOO_FEW_CONTRIBUTORS",
     option: "too-few-contributors",
 };

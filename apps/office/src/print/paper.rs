@@ -71,7 +71,7 @@ impl Sheet<'_> {
     }
 
     /// Renders the sheet without the document around it.
-    pub fn content(&self) -> String {
+    pub(crate) fn content(&self) -> String {
         let content = html! {
             h1 { (both(self.title)) } "\n"
             div class="code" {
@@ -94,7 +94,7 @@ impl Sheet<'_> {
 }
 
 /// The HTML document with these sheets, as [`Sheet::content`] renders them, each on its own page.
-pub fn document(title: Bilingual<&str>, sheets: &[String]) -> String {
+pub(crate) fn document(title: Bilingual<&str>, sheets: &[String]) -> String {
     let has_full_sheet = sheets.iter().any(|sheet| sheet.starts_with(FULL));
     let document = html! {
         (DOCTYPE) "\n"

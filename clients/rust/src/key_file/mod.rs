@@ -148,7 +148,7 @@ pub fn create_token(path: &Path, key: &TokenKey) -> Result<(), Failure> {
 }
 
 /// Opens a key with its passphrase.
-pub fn unlock(path: &Path, locked: &Locked, passphrase: &str) -> Result<Secret, Failure> {
+pub(crate) fn unlock(path: &Path, locked: &Locked, passphrase: &str) -> Result<Secret, Failure> {
     let secret = locked.unlock(passphrase);
     secret.ok_or_else(|| failed(path, "was not opened: the passphrase is wrong"))
 }

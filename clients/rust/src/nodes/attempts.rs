@@ -35,7 +35,7 @@ enum Priority {
 
 impl AttemptLog {
     /// Notes what happened at a node, with the permanent `fault` behind it, if there is one.
-    pub fn note(&mut self, node: &str, status: &Status, fault: Option<Fault>) {
+    pub(crate) fn note(&mut self, node: &str, status: &Status, fault: Option<Fault>) {
         let reason = status.get_details_error_info().map(|info| info.reason);
         let weight = match status.code() {
             _ if reason.is_some() => Priority::Reason,
@@ -67,7 +67,7 @@ impl AttemptLog {
     }
 
     /// Why further attempts are useless, if they are at each of this many nodes.
-    pub fn permanent_fault(&self, nodes: usize) -> Option<&Fault> {
+    pub(crate) fn permanent_fault(&self, nodes: usize) -> Option<&Fault> {
         let all = self.0.len() == nodes && self.0.iter().all(|attempt| attempt.permanent.is_some());
         let first = self.0.first().filter(|_| all);
         first.and_then(|attempt| attempt.permanent.as_ref())
@@ -79,13 +79,13 @@ impl AttemptLog {
     }
 
     /// The node's reason that [`Self::describe`] names as the cause.
-    pub fn reason(&self) -> Option<&str> {
+    pub(crate) fn reason(&self) -> Option<&str> {
         self.main()?.reason.as_deref()
     }
 
     /// Describes the attempts, and their `outcome` such as "no result within 60 s". Of several nodes, the
     /// cause comes first, and then a line for each.
-    pub fn describe(&self, outcome: Option<&str>) -> String {
+    pub(crate) fn describe(&self, outcome: Option<&str>) -> String {
         let (cause, lines) = match self.main() {
             None => ("no node was asked", String::new()),
             Some(Attempt { node, text, .. }) if self.0.len() == 1 => {

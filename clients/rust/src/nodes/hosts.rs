@@ -78,7 +78,7 @@ fn group(found: &[SocketAddr]) -> Vec<Addresses> {
 
 impl Host {
     /// Connects to this node, whatever the system would choose.
-    pub fn connector(&self) -> HttpConnector<Host> {
+    pub(crate) fn connector(&self) -> HttpConnector<Host> {
         let mut connector = HttpConnector::new_with_resolver(self.clone());
         connector.enforce_http(false);
         connector.set_nodelay(true);

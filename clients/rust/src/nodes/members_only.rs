@@ -38,7 +38,7 @@ pub(crate) struct Role {
 }
 
 impl Role {
-    pub fn new(is_named_as_replica: bool) -> Role {
+    pub(crate) fn new(is_named_as_replica: bool) -> Role {
         Role {
             is_named_as_replica,
             has_shown_replica: AtomicBool::new(false),
@@ -53,17 +53,17 @@ impl Role {
     }
 
     /// Has the node asked again, because the address may lead to another one by now.
-    pub fn forget(&self) {
+    pub(crate) fn forget(&self) {
         *self.confirmed() = None;
     }
 
     /// Notes that a replica has answered at this connection's address.
-    pub fn note_replica(&self) {
+    pub(crate) fn note_replica(&self) {
         self.has_shown_replica.store(true, Ordering::Relaxed);
     }
 
     /// `channel`, if its node is no replica.
-    pub async fn confirm(
+    pub(crate) async fn confirm(
         &self,
         channel: Channel,
         timeout: Duration,

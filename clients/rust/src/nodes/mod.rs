@@ -72,7 +72,7 @@ pub(crate) struct Link(usize);
 
 impl Link {
     /// Its number, which is less than [`Nodes::links`].
-    pub fn index(self) -> usize {
+    pub(crate) fn index(self) -> usize {
         self.0
     }
 }
@@ -169,7 +169,7 @@ impl Nodes {
     }
 
     /// The overall timeout of a call.
-    pub fn timeout(&self) -> Duration {
+    pub(crate) fn timeout(&self) -> Duration {
         self.timeout
     }
 
@@ -472,7 +472,7 @@ impl Backoff {
     }
 
     /// The time that is left.
-    pub fn left(&self) -> Duration {
+    pub(crate) fn left(&self) -> Duration {
         self.deadline.saturating_duration_since(Instant::now())
     }
 }

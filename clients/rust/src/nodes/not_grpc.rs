@@ -22,7 +22,7 @@ pub(crate) struct NotGrpc(pub Option<StatusCode>);
 
 impl NotGrpc {
     /// The answer behind an error, if it was not gRPC.
-    pub fn behind(error: &Status) -> Option<NotGrpc> {
+    pub(crate) fn behind(error: &Status) -> Option<NotGrpc> {
         if let Some(source) = error.source() {
             return source.downcast_ref().copied();
         }
@@ -43,7 +43,7 @@ impl NotGrpc {
 
     /// Whether this address will answer the same until somebody changes settings. gRPC tries again after 429, 502,
     /// 503 and 504. After other errors of a server the outcome is unknown, so these count as passing, too.
-    pub fn is_permanent(self) -> bool {
+    pub(crate) fn is_permanent(self) -> bool {
         let passes = [StatusCode::REQUEST_TIMEOUT, StatusCode::TOO_MANY_REQUESTS];
         self.0
             .is_some_and(|status| !status.is_server_error() && !passes.contains(&status))

@@ -81,7 +81,7 @@ pub(crate) struct NodeSelector {
 }
 
 impl NodeSelector {
-    pub fn new(nodes: Nodes, created_ms: u64, max_age: Option<Duration>) -> NodeSelector {
+    pub(crate) fn new(nodes: Nodes, created_ms: u64, max_age: Option<Duration>) -> NodeSelector {
         let renewed_within = Duration::from_millis(RENEWED_WITHIN_MS);
         let recent = max_age.map_or(renewed_within, |max_age| max_age.min(renewed_within));
         let unknown = (0..nodes.links()).map(|_| AtomicU64::new(NOT_ASKED));
@@ -98,7 +98,7 @@ impl NodeSelector {
 
     /// Makes a call whose answer does not show its age, at a node whose age is known. Also returns the link
     /// that answered.
-    pub async fn ask<T, F>(
+    pub(crate) async fn ask<T, F>(
         &self,
         what: &str,
         probe: &dyn Probe,
@@ -170,7 +170,11 @@ impl NodeSelector {
 
     /// Makes a call whose answer comes with the node's newest certificate. If that is old, the other nodes
     /// are asked the same.
-    pub async fn ask_newest<T, F>(&self, what: &str, ask: impl Fn(Link) -> F) -> Result<T, Failure>
+    pub(crate) async fn ask_newest<T, F>(
+        &self,
+        what: &str,
+        ask: impl Fn(Link) -> F,
+    ) -> Result<T, Failure>
     where
         F: Future<Output = Result<Dated<T>, CallError>>,
     {
@@ -233,7 +237,7 @@ impl NodeSelector {
 
     /// Leaves a link that failed, after a pause. Fails after the timeout, or at once if no node can be
     /// reached with these settings.
-    pub async fn fail_over(
+    pub(crate) async fn fail_over(
         &self,
         what: &str,
         link: Link,
@@ -254,7 +258,7 @@ impl NodeSelector {
     }
 
     /// The age of the last response.
-    pub fn last_age(&self) -> Option<Age> {
+    pub(crate) fn last_age(&self) -> Option<Age> {
         self.last_answer.get()
     }
 
@@ -284,7 +288,7 @@ impl NodeSelector {
     }
 
     /// Until when the newest certificate that a node has shown was the latest one.
-    pub fn as_of(&self, link: Link) -> u64 {
+    pub(crate) fn as_of(&self, link: Link) -> u64 {
         self.time(link).load(Ordering::Relaxed)
     }
 }

@@ -210,7 +210,7 @@ impl Session {
     }
 
     /// Fails if a response that has just arrived under this certificate is too old to say what holds now.
-    pub fn check_age(&self, certificate: &CertifiedCheckpoint) -> Result<(), Failure> {
+    pub(crate) fn check_age(&self, certificate: &CertifiedCheckpoint) -> Result<(), Failure> {
         let as_of_ms = certificate.latest_as_of_ms();
         if self.period_end_ms.is_some_and(|end_ms| end_ms <= as_of_ms) {
             return Ok(());

@@ -29,7 +29,7 @@ use crate::types::{Payload, Types, Vote, from_bytes, to_bytes};
 
 /// The most bytes of a file in one frame: an eighth of the lane's limit, so that a frame is acknowledged in
 /// time over a slow link.
-pub const CHUNK_BYTES: usize = 1 << 20;
+pub(crate) const CHUNK_BYTES: usize = 1 << 20;
 /// An interruption loses the frames in flight, so a smaller snapshot has smaller ones, down to this size.
 const MIN_CHUNK_BYTES: usize = 64 << 10;
 const MIN_CHUNKS: u64 = 256;

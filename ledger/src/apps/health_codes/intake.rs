@@ -22,7 +22,7 @@ const TAG: &[u8] = b"cairn v1 intake";
 const LENGTH: usize = 4;
 const SIGNATURE: usize = 64;
 /// The longest record, which contains an entry with its body.
-pub const MAX_RECORD: usize = 1 << 20;
+pub(crate) const MAX_RECORD: usize = 1 << 20;
 
 /// Why a file is no valid journal.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -19,7 +19,7 @@ use crate::crypto::bls::{self, BlsError, SeedSecret};
 pub const SCHEME: &str = "bls-unchained-g1-rfc9380";
 
 /// The BLS domain of this scheme.
-pub const BEACON_DST: &[u8] = b"BLS_SIG_BLS12381G1_XMD:SHA-256_SSWU_RO_NUL_";
+pub(crate) const BEACON_DST: &[u8] = b"BLS_SIG_BLS12381G1_XMD:SHA-256_SSWU_RO_NUL_";
 
 /// The longest period between two rounds, which limits how long a draw can wait: a day.
 const MAX_PERIOD_S: u32 = 86_400;

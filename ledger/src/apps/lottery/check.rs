@@ -176,7 +176,7 @@ impl Checked {
 
     /// Whether the proof leaves open if the draw counts. For lotteries opened before edition 3 of the
     /// rules, it says so only if the node adds the lottery's whole state.
-    pub fn may_be_annulled(&self) -> bool {
+    pub(crate) fn may_be_annulled(&self) -> bool {
         let lottery = &self.lottery;
         let undecided = [LotteryStage::Drawing, LotteryStage::Complete].contains(&lottery.stage());
         undecided && !edition::TAINT_IN_BRIEF.applies_to(lottery) && !lottery.tainted

@@ -204,16 +204,6 @@ impl Hearing {
     pub fn allows_change(self) -> bool {
         matches!(self, Hearing::NotNeeded | Hearing::Held)
     }
-
-    /// A stable name for programs.
-    pub fn key(self) -> &'static str {
-        match self {
-            Hearing::NotNeeded => "not-needed",
-            Hearing::Missing => "missing",
-            Hearing::Running { .. } => "running",
-            Hearing::Held => "held",
-        }
-    }
 }
 
 /// The time of the block with which the hearing of a contested row began.

@@ -10,7 +10,7 @@ use super::beacon;
 
 /// How long a void must wait for a beacon round that should be public. Beacons that stopped have
 /// always recovered within a day; after a week it is safe to assume that nobody has seen the round.
-pub const ROUND_PATIENCE_MS: u64 = 7 * 86_400_000;
+pub(crate) const ROUND_PATIENCE_MS: u64 = 7 * 86_400_000;
 
 /// Contributors who have not contributed to this attempt, and were not named as absent in an
 /// earlier one.
@@ -60,7 +60,7 @@ pub(super) fn one_institution_knows(lottery: &v1::LotteryState) -> bool {
 }
 
 /// Whether a contribution in a block of `now_ms` counts.
-pub fn takes_contributions(
+pub(crate) fn takes_contributions(
     rules: &v1::LotteryOpen,
     lottery: &v1::LotteryState,
     now_ms: u64,
@@ -70,7 +70,7 @@ pub fn takes_contributions(
 
 /// Whether a void in a block of `now_ms` may name contributors as absent: only a closed lottery
 /// waits for them, and only after the period in the rules.
-pub fn may_drop(rules: &v1::LotteryOpen, lottery: &v1::LotteryState, now_ms: u64) -> bool {
+pub(crate) fn may_drop(rules: &v1::LotteryOpen, lottery: &v1::LotteryState, now_ms: u64) -> bool {
     rules.seed_profile() == SeedProfile::Closed
         && lottery.stage() == LotteryStage::Contributing
         && now_ms > lottery.contributions_close_ms
@@ -89,7 +89,7 @@ pub enum Shown {
 }
 
 /// What the certificate of a block of `header_ms` says, which existed by `certified_by_ms`.
-pub fn shown_by(
+pub(crate) fn shown_by(
     (beacon, rules): (&v1::BeaconChain, &v1::LotteryOpen),
     lottery: &v1::LotteryState,
     header_ms: u64,
@@ -114,7 +114,11 @@ pub fn show_before_ms(rules: &v1::LotteryOpen, round_ms: u64) -> u64 {
 
 /// Whether at `now_ms` the beacon's round may be public but is not recorded. It must be recorded
 /// before a void, unless the close was shown too late for it.
-pub fn round_is_pending(beacon: &v1::BeaconChain, lottery: &v1::LotteryState, now_ms: u64) -> bool {
+pub(crate) fn round_is_pending(
+    beacon: &v1::BeaconChain,
+    lottery: &v1::LotteryState,
+    now_ms: u64,
+) -> bool {
     let round_ms = beacon::round_time_ms(beacon, lottery.beacon_round);
     lottery.stage() == LotteryStage::Contributing
         && now_ms > lottery.contributions_close_ms

@@ -35,18 +35,13 @@ impl Ranking {
         self.placed.len()
     }
 
-    /// Whether there are no rows.
-    pub fn is_empty(&self) -> bool {
-        self.placed.is_empty()
-    }
-
     /// Serials in order of rank.
     pub fn serials(&self) -> impl ExactSizeIterator<Item = u32> + '_ {
         self.placed.iter().map(|p| p.serial)
     }
 
     /// Serials with their weights, in order of rank.
-    pub fn entrants(&self) -> impl ExactSizeIterator<Item = (u32, u32)> + '_ {
+    pub(crate) fn entrants(&self) -> impl ExactSizeIterator<Item = (u32, u32)> + '_ {
         self.placed.iter().map(|p| (p.serial, p.weight))
     }
 
@@ -62,7 +57,7 @@ impl Ranking {
 }
 
 /// The ticket of a row: the lowest of its `weight` tickets.
-pub fn least_ticket(seed: &Hash, tier: u32, serial: u32, weight: u32) -> Ticket {
+pub(crate) fn least_ticket(seed: &Hash, tier: u32, serial: u32, weight: u32) -> Ticket {
     let mut input = [0; 16];
     input[..4].copy_from_slice(&tier.to_be_bytes());
     input[4..12].copy_from_slice(&u64::from(serial).to_be_bytes());
@@ -211,7 +206,7 @@ mod tests {
             before = ticket;
         }
         assert_eq!(ranking.at(20), None);
-        assert!(rank(&SEED, 0, []).is_empty());
+        assert_eq!(rank(&SEED, 0, []).len(), 0);
     }
 
     /// Pearson's statistic of `counts` against `expected` in each cell.

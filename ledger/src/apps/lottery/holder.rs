@@ -61,7 +61,7 @@ impl Presented<'_> {
 
 /// The row that a redemption refers to, or `None` if a field has a wrong length or the holder key
 /// is invalid.
-pub fn row_of(redemption: &v1::Redemption) -> Option<Row> {
+pub(crate) fn row_of(redemption: &v1::Redemption) -> Option<Row> {
     let identity_hash = Hash::from_slice(&redemption.identity_hash)?;
     ed25519::public_key(&redemption.holder_key)?;
     let row = Row {

@@ -52,12 +52,6 @@ impl IdentityRule {
         }
     }
 
-    /// The first version of the ledger's rules with which a lottery can use this identity rule.
-    /// Nodes of older versions would reject its rules.
-    pub fn since_rules_version(self) -> u32 {
-        self.feature().first_edition()
-    }
-
     pub(super) fn feature(self) -> Feature {
         match self {
             IdentityRule::ResidentId | IdentityRule::Text => Feature::ORIGINAL,

@@ -15,7 +15,7 @@ use crate::data::state::{Overlay, StateError, StateRead};
 use crate::hash::Hash;
 
 /// Numbers in one segment of a ranking: 16 KiB a record.
-pub const SEGMENT: u32 = 4_096;
+pub(crate) const SEGMENT: u32 = 4_096;
 /// Chunk records in one read: a roster of a million rows has 245.
 const CHUNKS_PER_READ: usize = 256;
 /// Marks a serial without a rank. No roster is that long.
@@ -25,7 +25,7 @@ const NO_TIER: u8 = u8::MAX;
 
 /// The position of one chunk's rows.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct ChunkRecord {
+pub(crate) struct ChunkRecord {
     /// The serial of its first row.
     pub first_serial: u64,
     /// The leaf of its entry.
@@ -94,7 +94,7 @@ pub(super) fn put_chunk(
 }
 
 /// The chunk that holds `serial`.
-pub fn chunk_of(
+pub(crate) fn chunk_of(
     state: &dyn StateRead,
     lottery_id: &Hash,
     serial: u64,
@@ -164,7 +164,7 @@ impl Entrants {
     }
 
     /// Leaves rows out of the draw. They stay in the roster, so that no other serial changes.
-    pub fn remove(&mut self, serials: impl IntoIterator<Item = u64>) {
+    pub(crate) fn remove(&mut self, serials: impl IntoIterator<Item = u64>) {
         for serial in serials {
             let rows = self.rows as usize;
             let cells = self.cells.get_or_insert_with(|| vec![[0, 1]; rows]);
@@ -178,12 +178,12 @@ impl Entrants {
     }
 
     /// How many rows.
-    pub fn rows(&self) -> u32 {
+    pub(crate) fn rows(&self) -> u32 {
         self.rows
     }
 
     /// Serial and weight of the rows in `tier`.
-    pub fn of_tier(&self, tier: u32) -> impl Iterator<Item = (u32, u32)> + '_ {
+    pub(crate) fn of_tier(&self, tier: u32) -> impl Iterator<Item = (u32, u32)> + '_ {
         let cell = move |serial: u32| match &self.cells {
             Some(cells) => cells[serial as usize],
             None => [0, 1],
@@ -277,7 +277,7 @@ pub(super) fn put_ranks<'a>(
 }
 
 /// The rank of `serial` in the last tier that it entered, from 0; none before the draw.
-pub fn rank_of(
+pub(crate) fn rank_of(
     state: &dyn StateRead,
     lottery_id: &Hash,
     attempt: u32,

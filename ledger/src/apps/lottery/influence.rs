@@ -106,7 +106,7 @@ pub struct Influence {
 
 impl Influence {
     /// For a lottery's state, whole or [in brief](super::in_brief), of any edition.
-    pub fn of(chain: &Chain, lottery: &v1::LotteryState, name_of: NameOf<'_>) -> Influence {
+    pub(crate) fn of(chain: &Chain, lottery: &v1::LotteryState, name_of: NameOf<'_>) -> Influence {
         let no_rules = v1::LotteryOpen::default();
         let rules = lottery.rules.as_ref().unwrap_or(&no_rules);
         let source = match rules.seed_profile() {

@@ -104,12 +104,12 @@ pub const CONTRIBUTING_NAMESPACE: &str = "lotteries contributing";
 pub const UNCONFIRMED_NAMESPACE: &str = "periods unconfirmed";
 /// The map's namespace of the units to which lotteries committed; the key is [`listed_unit_key`], and
 /// the value the byte 1.
-pub const LISTED_UNIT_NAMESPACE: &str = "listed unit";
+pub(crate) const LISTED_UNIT_NAMESPACE: &str = "listed unit";
 /// The map's namespace of an organiser's uncertified draws and running lotteries; the key is [`others::key`].
 pub const UNCERTIFIED_NAMESPACE: &str = "draws uncertified";
 /// The map's namespace of the leaf (8, big-endian) from which on lotteries of earlier editions are not yet
 /// among the uncertified draws (empty key), or the running ones (`running`). Absent, or all bits set: all are.
-pub const LISTING_NAMESPACE: &str = "draws to list";
+pub(crate) const LISTING_NAMESPACE: &str = "draws to list";
 
 /// A required part that the lottery's state lacks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -136,25 +136,25 @@ pub fn place_key(lottery_id: &Hash, attempt: u32, serial: u64) -> Vec<u8> {
 }
 
 /// The key of a row in whatever attempt: lottery id (32) ‖ serial (8, big-endian).
-pub fn row_key(lottery_id: &Hash, serial: u64) -> Vec<u8> {
+pub(crate) fn row_key(lottery_id: &Hash, serial: u64) -> Vec<u8> {
     [&lottery_id.0[..], &serial.to_be_bytes()].concat()
 }
 
 /// The key of a unit that a winner chose: lottery id (32) ‖ attempt (4, big-endian) ‖
 /// [`unit::plain_name`].
-pub fn unit_key(lottery_id: &Hash, attempt: u32, unit: &str) -> Vec<u8> {
+pub(crate) fn unit_key(lottery_id: &Hash, attempt: u32, unit: &str) -> Vec<u8> {
     let name = unit::plain_name(unit);
     [&attempt_key(lottery_id, attempt)[..], name.as_bytes()].concat()
 }
 
 /// The key of a unit on a lottery's list: lottery id (32) ‖ [`unit::plain_name`].
-pub fn listed_unit_key(lottery_id: &Hash, unit: &str) -> Vec<u8> {
+pub(crate) fn listed_unit_key(lottery_id: &Hash, unit: &str) -> Vec<u8> {
     [&lottery_id.0[..], unit::plain_name(unit).as_bytes()].concat()
 }
 
 /// The part of a lottery's state that applicants' proofs need. The rest, mainly contributions and
 /// keys, grows with the number of institutions and would double the size of a proof.
-pub fn in_brief(lottery: &v1::LotteryState) -> v1::LotteryState {
+pub(crate) fn in_brief(lottery: &v1::LotteryState) -> v1::LotteryState {
     // Lotteries opened before an edition keep their values as they are.
     let shows_taint = edition::TAINT_IN_BRIEF.applies_to(lottery);
     let shows_notice = edition::NOTICE_IN_BRIEF.applies_to(lottery);

@@ -289,13 +289,4 @@ impl OtherDraws {
             OtherDraws::Known { draws, more } => Some(more.saturating_add(draws.len() as u64)),
         }
     }
-
-    /// A stable name for programs: `unknown`, `none` or `some`.
-    pub fn key(&self) -> &'static str {
-        match self.count() {
-            None => "unknown",
-            Some(0) => "none",
-            Some(_) => "some",
-        }
-    }
 }

@@ -12,13 +12,13 @@ use cairn_proto::v1;
 
 /// How much later than its timestamp a block can be certified without a postponement. Members accept a
 /// leader whose clock is as far behind.
-pub const TOLERANCE_MS: u64 = 10_000;
+pub(crate) const TOLERANCE_MS: u64 = 10_000;
 /// The most postponements of one lottery: its state and every applicant's proof contain them. Further
 /// periods count from their blocks' timestamps.
 pub const MAX_POSTPONEMENTS: usize = 256;
 
 /// From when a period counts that began in a block of `since_ms`.
-pub fn start(lottery: &v1::LotteryState, since_ms: u64) -> u64 {
+pub(crate) fn start(lottery: &v1::LotteryState, since_ms: u64) -> u64 {
     let all = lottery.postponements.iter();
     let covering = all.filter(|postponement| postponement.from_ms <= since_ms);
     covering.fold(since_ms, |start, postponement| {
@@ -28,7 +28,7 @@ pub fn start(lottery: &v1::LotteryState, since_ms: u64) -> u64 {
 
 /// When a period of `length_ms` ends that began in a block of `since_ms`. A length of 0 means that the
 /// rules have no such period, so nothing is postponed.
-pub fn end(lottery: &v1::LotteryState, since_ms: u64, length_ms: u64) -> u64 {
+pub(crate) fn end(lottery: &v1::LotteryState, since_ms: u64, length_ms: u64) -> u64 {
     match length_ms {
         0 => since_ms,
         _ => start(lottery, since_ms).saturating_add(length_ms),

@@ -143,7 +143,7 @@ pub fn lotteries(
 
 /// The first rank at which a result batch differs from the draw, to explain its rejection. `None`
 /// if it does not differ, or if there is no such lottery, attempt, draw or tier.
-pub fn first_difference(
+pub(crate) fn first_difference(
     state: &dyn StateRead,
     lottery_id: &Hash,
     batch: &v1::BatchResult,

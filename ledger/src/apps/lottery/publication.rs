@@ -25,7 +25,7 @@ pub fn published_ranks(rules: &v1::LotteryOpen, result: &v1::TierResult) -> u64 
 }
 
 /// Whether the results of all tiers are published.
-pub fn is_complete(rules: &v1::LotteryOpen, results: &[v1::TierResult]) -> bool {
+pub(crate) fn is_complete(rules: &v1::LotteryOpen, results: &[v1::TierResult]) -> bool {
     let is_published = |r: &v1::TierResult| published_ranks(rules, r) == public_ranks(rules, r);
     !results.is_empty() && results.iter().all(is_published)
 }

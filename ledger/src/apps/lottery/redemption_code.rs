@@ -25,9 +25,7 @@ use crate::encoding::base45;
 use crate::hash::Hash;
 
 /// The version of the layout, in the first byte.
-pub const VERSION: u8 = 1;
-/// Bytes of a code.
-pub const CODE_LEN: usize = 145;
+pub(crate) const VERSION: u8 = 1;
 /// Characters of a code's text.
 pub const TEXT_LEN: usize = 218;
 
@@ -125,6 +123,9 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
+
+    /// Bytes of a code.
+    const CODE_LEN: usize = 145;
 
     fn code() -> RedemptionCode {
         RedemptionCode {

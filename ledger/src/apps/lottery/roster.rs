@@ -15,7 +15,7 @@ pub const MAX_CHUNK_ROWS: usize = 4_096;
 /// The most tickets of one row. It bounds the hashing of a draw.
 pub const MAX_WEIGHT: u32 = 64;
 /// Bytes of a row's leaf data.
-pub const ROW_LEN: usize = 72;
+pub(crate) const ROW_LEN: usize = 72;
 
 static IDENTITY: Domain = Domain::new("cairn v1 identity");
 static COMMITMENT: Domain = Domain::new("cairn v1 commitment");
@@ -37,7 +37,7 @@ pub struct Row {
 
 impl Row {
     /// What the roster's tree has as this row's leaf.
-    pub fn leaf_data(&self) -> [u8; ROW_LEN] {
+    pub(crate) fn leaf_data(&self) -> [u8; ROW_LEN] {
         let mut data = [0; ROW_LEN];
         data[..32].copy_from_slice(&self.commitment);
         data[32..64].copy_from_slice(&self.tag);
@@ -54,7 +54,7 @@ impl Row {
 
 /// The root of the rows that take part: that of the roster, hashed with the serials of `removed` rows
 /// if there are any. Contributors sign it, so the seed depends on who was removed.
-pub fn drawn_root(roster_root: &Hash, removed: &[u64]) -> Hash {
+pub(crate) fn drawn_root(roster_root: &Hash, removed: &[u64]) -> Hash {
     if removed.is_empty() {
         return *roster_root;
     }
@@ -186,18 +186,13 @@ impl<'a> Columns<'a> {
         self.rows
     }
 
-    /// Always false: a chunk without rows is rejected.
-    pub fn is_empty(&self) -> bool {
-        false
-    }
-
     /// Whether every row is in tier 0 with weight 1.
-    pub fn all_defaults(&self) -> bool {
+    pub(crate) fn all_defaults(&self) -> bool {
         self.chunk.tiers.is_empty() && self.chunk.weights.is_empty()
     }
 
     /// The row at `index` of the chunk.
-    pub fn row(&self, index: usize) -> Option<Row> {
+    pub(crate) fn row(&self, index: usize) -> Option<Row> {
         let hash = |column: &[u8]| -> Option<[u8; 32]> {
             column.get(index * 32..index * 32 + 32)?.try_into().ok()
         };
@@ -210,7 +205,7 @@ impl<'a> Columns<'a> {
     }
 
     /// All rows' tags in their order.
-    pub fn tags(&self) -> impl Iterator<Item = [u8; 32]> + Clone + use<'a> {
+    pub(crate) fn tags(&self) -> impl Iterator<Item = [u8; 32]> + Clone + use<'a> {
         self.chunk.tags.as_chunks().0.iter().copied()
     }
 

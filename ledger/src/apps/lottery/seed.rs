@@ -9,7 +9,8 @@ use crate::crypto::bls::{self, BlsError, SeedSecret};
 use crate::hash::{Domain, Hash};
 
 /// BLS domain of contributions.
-pub const CONTRIBUTION_DST: &[u8] = b"CAIRN-V1-SEED-CONTRIBUTION_BLS12381G1_XMD:SHA-256_SSWU_RO_";
+pub(crate) const CONTRIBUTION_DST: &[u8] =
+    b"CAIRN-V1-SEED-CONTRIBUTION_BLS12381G1_XMD:SHA-256_SSWU_RO_";
 
 static CONTRIBUTION: Domain = Domain::new("cairn v1 seed contribution");
 static SEED: Domain = Domain::new("cairn v1 lottery seed");
@@ -43,7 +44,7 @@ pub struct Beacon<'a> {
 }
 
 /// The 32 bytes that contributors sign.
-pub fn contribution_message(frozen: &Frozen<'_>) -> Hash {
+pub(crate) fn contribution_message(frozen: &Frozen<'_>) -> Hash {
     CONTRIBUTION.hash_parts(&[
         frozen.chain_id.as_bytes(),
         frozen.lottery_id.as_bytes(),
@@ -60,7 +61,7 @@ pub fn sign_contribution(secret: &SeedSecret, message: &Hash) -> [u8; 48] {
 }
 
 /// Checks a contribution over the hash of [`contribution_message`].
-pub fn verify_contribution(
+pub(crate) fn verify_contribution(
     seed_key: &[u8],
     message: &Hash,
     signature: &[u8],
@@ -71,7 +72,11 @@ pub fn verify_contribution(
 /// Computes the seed. `contributions` are in the order of the rules' contributors, each 48 bytes,
 /// or empty if the contributor was absent. In the closed profile there is no beacon, and its three
 /// parts are empty.
-pub fn seed(frozen: &Frozen<'_>, contributions: &[&[u8]], beacon: Option<&Beacon<'_>>) -> Hash {
+pub(crate) fn seed(
+    frozen: &Frozen<'_>,
+    contributions: &[&[u8]],
+    beacon: Option<&Beacon<'_>>,
+) -> Hash {
     let attempt = frozen.attempt.to_be_bytes();
     let count = frozen.count.to_be_bytes();
     let round = beacon.map(|beacon| beacon.round.to_be_bytes());

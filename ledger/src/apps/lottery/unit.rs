@@ -3,7 +3,7 @@
 use crate::apps::spelling::{is_unseen, narrow};
 
 /// Whether a character is white space that is not hidden. Rules depend on it, so the set is fixed.
-pub fn is_blank(character: char) -> bool {
+pub(crate) fn is_blank(character: char) -> bool {
     matches!(
         character,
         ' ' | '\u{a0}' | '\u{1680}' | '\u{202f}' | '\u{205f}' | '\u{3000}'

@@ -9,10 +9,10 @@ use super::unit::{is_blank, plain_name};
 use crate::encoding::visible;
 
 /// Longest name of a unit, in bytes.
-pub const MAX_NAME: usize = 100;
+pub(crate) const MAX_NAME: usize = 100;
 
 /// Whether a unit can have this name.
-pub fn is_name(unit: &str) -> bool {
+pub(crate) fn is_name(unit: &str) -> bool {
     (1..=MAX_NAME).contains(&unit.len())
         && !unit.starts_with(is_blank)
         && !unit.ends_with(is_blank)

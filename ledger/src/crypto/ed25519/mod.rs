@@ -25,7 +25,7 @@ pub fn public_key(bytes: &[u8]) -> Option<VerifyingKey> {
 }
 
 /// Whether `signature` (64 bytes) is the signature of `message` by `key` (32 bytes).
-pub fn verify(key: &[u8], message: &[u8], signature: &[u8]) -> bool {
+pub(crate) fn verify(key: &[u8], message: &[u8], signature: &[u8]) -> bool {
     match (public_key(key), Signature::from_slice(signature)) {
         (Some(key), Ok(signature)) => key.verify_strict(message, &signature).is_ok(),
         _ => false,

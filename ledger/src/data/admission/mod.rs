@@ -48,7 +48,7 @@ impl Admitted {
     }
 
     /// The public keys of the co-signers.
-    pub fn approvals(&self) -> impl Iterator<Item = &[u8]> {
+    pub(crate) fn approvals(&self) -> impl Iterator<Item = &[u8]> {
         let approval = SignaturePurpose::Approval as i32;
         let signatures = self.signed.signatures.iter();
         signatures

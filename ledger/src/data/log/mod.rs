@@ -14,15 +14,14 @@ mod tile;
 mod tile_cache;
 mod tree;
 
-pub use paths::inclusion_paths;
-pub use proof::{
-    LogError, MAX_PATH, ProofError, consistency_proof, inclusion_proof, inclusion_proof_from,
-    read_path,
-};
+pub(crate) use paths::inclusion_paths;
+pub(crate) use proof::inclusion_proof_from;
+pub use proof::{LogError, MAX_PATH, ProofError, consistency_proof, inclusion_proof, read_path};
 pub use range::prove_range;
 pub use tile_cache::TileCache;
+pub(crate) use tree::append_kept_leaves;
 pub(crate) use tree::last_tiles;
-pub use tree::{append, append_kept_leaves, hashes, root};
+pub use tree::{append, hashes, root};
 
 use std::fmt;
 
@@ -31,7 +30,7 @@ use sha2::{Digest, Sha256};
 use crate::hash::{Domain, Hash, plain};
 
 /// The number of leaves in one tile. A proof reads whole tiles.
-pub const TILE_LEAVES: u64 = tile::WIDTH as u64;
+pub(crate) const TILE_LEAVES: u64 = tile::WIDTH as u64;
 
 static RANKING_TREE: Domain = Domain::new("cairn v1 ranking tree");
 
@@ -69,7 +68,7 @@ impl TreeHash {
     }
 
     /// The hash of a node: H(0x01 ‖ left ‖ right).
-    pub fn node(self, left: &Hash, right: &Hash) -> Hash {
+    pub(crate) fn node(self, left: &Hash, right: &Hash) -> Hash {
         let mut bytes = [1; 65];
         bytes[1..33].copy_from_slice(left.as_bytes());
         bytes[33..].copy_from_slice(right.as_bytes());
@@ -103,7 +102,7 @@ impl TreeId {
     }
 
     /// The ranking of one tier in one attempt. The owner is the hash of these three values.
-    pub fn ranking(lottery_id: &Hash, attempt: u32, tier: u32) -> TreeId {
+    pub(crate) fn ranking(lottery_id: &Hash, attempt: u32, tier: u32) -> TreeId {
         let owner = RANKING_TREE.hash_parts(&[
             lottery_id.as_bytes(),
             &attempt.to_be_bytes(),

@@ -15,7 +15,7 @@ use crate::hash::Hash;
 
 /// The inclusion paths of these leaves in the first `size` leaves of the ledger's own log, each from
 /// the leaf up. `kept` is the cache of the log's tiles.
-pub fn inclusion_paths(
+pub(crate) fn inclusion_paths(
     state: &dyn StateRead,
     kept: &TileCache,
     leaf_indexes: &[u64],

@@ -116,7 +116,7 @@ pub fn inclusion_proof(
 /// The inclusion path of leaf `index` in a tree that does not store all tiles
 /// (`append_kept_leaves`). `leaf` must return the hashes of all sixteen leaves in the tile of
 /// `index` if one append added them.
-pub fn inclusion_proof_from(
+pub(crate) fn inclusion_proof_from(
     state: &dyn StateRead,
     tree: &TreeId,
     index: u64,

@@ -46,7 +46,7 @@ pub fn prove_range(
 impl TreeHash {
     /// Checks that `leaves` are consecutive leaves from index `first` on, in the tree of `size`
     /// leaves with this `root`.
-    pub fn verify_range(
+    pub(crate) fn verify_range(
         self,
         leaves: &[Hash],
         first: u64,

@@ -37,7 +37,7 @@ pub fn append(
 
 /// Like [`append`], but does not store tiles of leaves that are all added by this call. The caller
 /// must be able to compute these leaves again (`inclusion_proof_from`).
-pub fn append_kept_leaves(
+pub(crate) fn append_kept_leaves(
     state: &mut Overlay<'_>,
     tree: &TreeId,
     old_size: u64,

@@ -241,7 +241,10 @@ pub fn verify(root: &Hash, key: &Hash, proof: &v1::MapProof) -> Result<Option<By
 
 /// Computes the root and the value that `proof` implies for `key`. The result is only valid if that
 /// root is the one of a certified checkpoint.
-pub fn implied_root(key: &Hash, proof: &v1::MapProof) -> Result<(Hash, Option<Bytes>), ProofError> {
+pub(crate) fn implied_root(
+    key: &Hash,
+    proof: &v1::MapProof,
+) -> Result<(Hash, Option<Bytes>), ProofError> {
     let (mut hash, value) = terminal(key, proof)?;
     check_bitmap(proof)?;
     let depth = proof.depth as usize;

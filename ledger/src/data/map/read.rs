@@ -80,7 +80,7 @@ pub(crate) fn in_order<'a>(keys: impl Iterator<Item = &'a Hash>) -> Vec<usize> {
 impl MapCache {
     /// Like the function [`get_many`], for the map with this root, but uses and fills the cache: most
     /// keys that a rule reads are changed next.
-    pub fn get_many(
+    pub(crate) fn get_many(
         &self,
         state: &dyn StateRead,
         root: &Hash,

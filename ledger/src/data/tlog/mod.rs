@@ -33,12 +33,12 @@ pub const TILE_WIDTH: u64 = 256;
 pub const TILE_HEIGHT: u8 = 8;
 
 /// The name of the ledger's log.
-pub fn origin(chain_id: &Hash) -> String {
+pub(crate) fn origin(chain_id: &Hash) -> String {
     format!("cairn/{chain_id}")
 }
 
 /// The key with which a member signs as the log.
-pub fn log_key(chain_id: &Hash, member: &v1::Member) -> Option<NamedKey> {
+pub(crate) fn log_key(chain_id: &Hash, member: &v1::Member) -> Option<NamedKey> {
     NamedKey::ed25519(origin(chain_id), KeyType::Log, &member.cosign_key)
 }
 
@@ -69,7 +69,7 @@ impl TreeHead {
     }
 
     /// The text that is signed (tlog-checkpoint, "Note text").
-    pub fn text(&self) -> String {
+    pub(crate) fn text(&self) -> String {
         let root = BASE64_STANDARD.encode(self.root.as_bytes());
         format!("{}\n{}\n{root}\n", origin(&self.chain_id), self.size)
     }

@@ -291,7 +291,7 @@ pub fn apply(
 
 /// Whether blocks still have values of earlier editions to rewrite, which they do even without entries.
 /// `header` is that of the newest block in `state`.
-pub fn wants_blocks(state: &dyn StateRead, header: &v1::Header) -> Result<bool, StateError> {
+pub(crate) fn wants_blocks(state: &dyn StateRead, header: &v1::Header) -> Result<bool, StateError> {
     code::rewrite::is_unfinished(state, header.rules_version)
 }
 

@@ -189,7 +189,7 @@ impl Epochs {
     }
 
     /// The member set in force when the entry at this leaf of the log was recorded.
-    pub fn at_leaf(&self, leaf_index: u64) -> &v1::MemberSet {
+    pub(crate) fn at_leaf(&self, leaf_index: u64) -> &v1::MemberSet {
         let ended = |change: &&v1::EpochChange| {
             let checkpoint = change.checkpoint.as_ref();
             let header = checkpoint.map(|last| header::read(&self.chain_id, &last.header));

@@ -20,7 +20,7 @@ pub const NAMESPACE: &str = "allowance";
 pub const HOUR_MS: u64 = 3_600_000;
 /// Quota of recorded bytes per hour. Ten million health codes with their holders are 640 MB of
 /// entries, and the largest roster is 270 MB.
-pub const MAX_RECORDED: u64 = 1 << 30;
+pub(crate) const MAX_RECORDED: u64 = 1 << 30;
 /// The part of the quota that rejected entries may use. All that a client's stream has in transit is
 /// rejected if its first entry is, and this permits several such mistakes per hour.
 pub const MAX_REJECTED: u64 = 64 << 20;
@@ -32,13 +32,13 @@ const ENTRY_OVERHEAD: u64 = 256;
 // of each node's processor, and seven seconds with rejected entries.
 
 /// Cost of a BLS pairing.
-pub const PAIRING: u64 = 16 << 10;
+pub(crate) const PAIRING: u64 = 16 << 10;
 /// Cost of looking up a health code for an order.
-pub const CODE: u64 = 16;
+pub(crate) const CODE: u64 = 16;
 /// Cost of reading a recorded entry again.
-pub const RECORD: u64 = 4 << 10;
+pub(crate) const RECORD: u64 = 4 << 10;
 /// Cost of looking up a prize and its rank.
-pub const PLACE: u64 = 128;
+pub(crate) const PLACE: u64 = 128;
 
 fn hour_of(ctx: &Ctx<'_, '_>, author: &[u8]) -> Result<v1::AuthorHour, StateError> {
     let hour = ctx.timestamp_ms / HOUR_MS;

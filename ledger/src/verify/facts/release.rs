@@ -2,10 +2,9 @@
 
 use cairn_proto::v1::{self, CodeStatus};
 
-use super::code::{CodeFacts, EffectiveStatus};
+use super::code::CodeFacts;
 use crate::apps::health_codes::code::check_in_day;
 use crate::apps::health_codes::code::rules::counted_status;
-use crate::chain::NEWEST_RULES;
 
 /// The check-ins that release a code, at the time of its facts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -23,13 +22,8 @@ pub struct ReleaseFacts {
 }
 
 impl ReleaseFacts {
-    /// The release of a valid code under its region's rule; `None` if check-ins do not release it.
-    pub fn of(code: &CodeFacts, rule: &v1::RegionRule) -> Option<ReleaseFacts> {
-        let is_valid = matches!(code.status, EffectiveStatus::Valid(_));
-        ReleaseFacts::in_edition(code, rule, NEWEST_RULES).filter(|_| is_valid)
-    }
-
-    /// Like [`ReleaseFacts::of`], also for an expired code if check-ins count for it in this edition of the rules.
+    /// The release of a code under its region's rule; `None` if check-ins do not release it. An expired code is
+    /// released only if its check-ins count in this edition of the rules.
     pub fn in_edition(
         code: &CodeFacts,
         rule: &v1::RegionRule,
@@ -87,7 +81,11 @@ mod tests {
                 release_to: CodeStatus::Green.into(),
                 ..Default::default()
             };
-            let found = ReleaseFacts::of(&CodeFacts::at(&state, day * DAY_MS), &rule);
+            let found = ReleaseFacts::in_edition(
+                &CodeFacts::at(&state, day * DAY_MS),
+                &rule,
+                crate::chain::NEWEST_RULES,
+            );
             let found = found.map(|release| (release.remaining, release.counted_today));
             assert_eq!(found, expected, "{check_ins}, {consecutive}, day {day}");
         }

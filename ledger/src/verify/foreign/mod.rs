@@ -43,7 +43,8 @@ pub fn check(
 
 /// Checks that `state` is complete and matches its own last block, without checking whether members
 /// certified that block.
-pub fn check_own(
+#[cfg(test)]
+pub(crate) fn check_own(
     chain: &Chain,
     state: &dyn StateRead,
     secret: &[u8; 32],

@@ -27,7 +27,7 @@ use crate::hash::Hash;
 
 /// How much later the lower block must be cosigned. A renewal that has begun can end just after the
 /// next cosignature, and a clock may be set back by as much as followers tolerate of a leader.
-pub const TOLERANCE_MS: u64 = 10_000;
+pub(crate) const TOLERANCE_MS: u64 = 10_000;
 
 /// The labels of an evidence file: the ledger with the higher certificate, and the lower one.
 const HIGHER_LABEL: &str = "CAIRN ROLLBACK";
@@ -112,7 +112,7 @@ impl<'a> Rollback<'a> {
     }
 
     /// The members whose own two cosignatures are in the wrong order.
-    pub fn members(&self) -> impl Iterator<Item = &'a v1::Member> + use<'a> {
+    pub(crate) fn members(&self) -> impl Iterator<Item = &'a v1::Member> + use<'a> {
         let higher = self.higher;
         self.lower.cosigned().filter_map(move |(member, lower_ms)| {
             let mut others = higher.cosigned();

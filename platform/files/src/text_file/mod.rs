@@ -21,7 +21,8 @@ pub use encoding_rs::Encoding;
 
 pub use self::encoding::decode;
 pub use self::mistake::{Mistake, parse_toml};
-pub use self::pasted::{pem, toml};
+pub use self::pasted::pem;
+pub(crate) use self::pasted::toml;
 pub use self::secret::{SEARCHED_FOR_KEYS, line_with_key, refuse_key_in_arguments};
 
 /// Maximum size of a file, in bytes. A larger one was named by mistake, and might fill the memory.

@@ -48,7 +48,7 @@ fn is_other_blank(character: char) -> bool {
 ///
 /// Outside strings, all kinds of blanks become ordinary ones, and invisible characters are removed.
 /// A string loses only the invisible characters at its ends: inside, they may belong to a script.
-pub fn toml(text: &str) -> Result<String, Flaw> {
+pub(crate) fn toml(text: &str) -> Result<String, Flaw> {
     let mut seen = String::with_capacity(text.len());
     let mut rest = text;
     while let Some(character) = rest.chars().next() {

@@ -67,6 +67,7 @@ impl<'a> Situation<'a> {
         }
     }
 
+    /// The granters in this situation.
     pub fn granters(&self) -> Granters {
         Granters::of(self.genesis, self.edition, &self.members, &self.authors)
     }

@@ -73,13 +73,8 @@ pub async fn in_force(session: &Session) -> Result<v1::MemberSet, Failure> {
     set.ok_or_else(missing)
 }
 
-/// The members after a change of those `in_force`.
-pub fn next(in_force: v1::MemberSet, change: &Change) -> Result<v1::MemberSet, Failure> {
-    next_with(in_force, change, &Edits::default())
-}
-
 /// The members after a change and further `edits` of those `in_force`.
-pub fn next_with(
+pub fn next(
     in_force: v1::MemberSet,
     change: &Change,
     edits: &Edits,

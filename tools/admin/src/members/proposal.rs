@@ -14,7 +14,7 @@ use cairn_ledger::encoding::canonical;
 use cairn_ledger::runtime::signers;
 use cairn_proto::v1::{self, EntryKind};
 
-use super::{Change, Edits, in_force, next_with};
+use super::{Change, Edits, in_force, next};
 
 /// The kind and the body of the entry that makes or, with `prepare`, prepares a change.
 pub async fn proposal(
@@ -33,7 +33,7 @@ pub async fn proposal(
         rotate: Vec::new(),
         ..edits.clone()
     };
-    let mut next = next_with(rotated, change, &others)?;
+    let mut next = next(rotated, change, &others)?;
     name_offices_by_id(session, &mut next).await?;
     let is_unchanged = (&next.members, next.policy) == (&current.members, current.policy);
     let next_members = Some(next);
@@ -74,7 +74,7 @@ async fn rotate(
         rotate: vec![card.to_owned()],
         ..Edits::default()
     };
-    let by_card = next_with(set.clone(), &Change::default(), &edits)?;
+    let by_card = next(set.clone(), &Change::default(), &edits)?;
     let earlier: Vec<_> = history(session, set).collect();
     let is_new = |field: fn(&v1::Member) -> &Bytes, member: &v1::Member| {
         earlier.iter().all(|old| field(old) != field(member))

@@ -79,11 +79,6 @@ impl Joining {
     }
 }
 
-/// Creates four keys, the card and the node's settings in the new folder `out`.
-pub fn init(member: NewMember, joining: Option<&Joining>, out: &Path) -> Result<Card, Failure> {
-    Ok(init_with_authors(member, &[], joining, out)?.0)
-}
-
 /// The key files of a further author.
 #[derive(Debug, Serialize)]
 pub struct AuthorKeys {
@@ -99,8 +94,9 @@ pub struct AuthorKeys {
     pub tag_key_commitment: Option<String>,
 }
 
-/// Like [`init`], with a further author for each of the `roles`.
-pub fn init_with_authors(
+/// Creates four keys, the card and the node's settings in the new directory `out`, and a further author for each of
+/// the `roles`.
+pub fn init(
     member: NewMember,
     roles: &[Role],
     joining: Option<&Joining>,

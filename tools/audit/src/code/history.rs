@@ -42,7 +42,7 @@ pub struct Order {
 }
 
 /// Fetches the history of a code.
-pub async fn history(session: &Session, code: &Hash) -> Result<History, Failure> {
+pub(crate) async fn history(session: &Session, code: &Hash) -> Result<History, Failure> {
     Ok(with_file(session, code).await?.0)
 }
 

@@ -108,7 +108,7 @@ async fn acts_since(
 ) -> Result<Vec<(v1::AuthorityAct, String)>, Failure> {
     let mut all = Vec::new();
     // Reading all blocks of a city takes hours. Two members can hide an authority from this list only together.
-    for registered in authors::list_with(session, true, &()).await?.authors {
+    for registered in authors::list(session, true, &()).await?.authors {
         let authority = Hash::from_slice(&registered.id);
         let Some(authority) = authority.filter(|_| registered.author.role() == Role::Authority)
         else {

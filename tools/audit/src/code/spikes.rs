@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use cairn_ledger::apps::health_codes::code::acts::tally_by;
+use cairn_ledger::apps::health_codes::code::acts::tally;
 use cairn_proto::v1::OrderCounter;
 
 use crate::code::acts::Acts;
@@ -55,7 +55,7 @@ pub fn spikes(acts: &Acts, from_ms: u64, days_of: &Days, unusual: Unusual) -> Sp
     // The period ends before `to_ms`, which may be the first moment of the next day.
     let last = days_of.day_of(acts.to_ms.saturating_sub(1));
     let days = last.saturating_sub(first) + 1;
-    let counters = tally_by(&acts.acts, |time_ms| days_of.day_of(time_ms));
+    let counters = tally(&acts.acts, |time_ms| days_of.day_of(time_ms));
     Spikes {
         found: of_counters(&counters, days, unusual),
         days,

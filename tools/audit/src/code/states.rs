@@ -130,7 +130,7 @@ pub fn never_issued(code: &Hash, checkpoint: &CertifiedCheckpoint) -> Failure {
 }
 
 /// Decodes a code's state from a proven value.
-pub fn decode(code: &[u8], value: &[u8]) -> Result<v1::CodeState, Failure> {
+pub(crate) fn decode(code: &[u8], value: &[u8]) -> Result<v1::CodeState, Failure> {
     canonical::decode(value).map_err(|error| rejected(code, &error))
 }
 

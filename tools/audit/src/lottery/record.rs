@@ -108,6 +108,7 @@ impl Record {
         self.facts_with(chain, self.lottery.others.clone())
     }
 
+    /// The same facts, with what the caller has found out about the organiser's `others`.
     pub fn facts_with(&self, chain: &Chain, others: OtherDraws) -> LotteryFacts {
         let name_of = |key: &[u8]| name_in(&self.names, key);
         LotteryFacts::of_record(chain, &self.lottery.state, &self.entries, &name_of, others)

@@ -10,7 +10,7 @@ use cairn_ledger::verify::facts::NotShown;
 use super::page::{Cell, Line, Page, cell};
 
 /// The table at the top: what the report is `about`, and on which ledger.
-pub fn overview(
+pub(crate) fn overview(
     page: &mut Page,
     chain: &Chain,
     checkpoint: &CertifiedCheckpoint,
@@ -36,7 +36,7 @@ pub fn overview(
 }
 
 /// What a reader must know with the findings.
-pub fn warnings(page: &Page, checkpoint: &CertifiedCheckpoint) -> Vec<String> {
+pub(crate) fn warnings(page: &Page, checkpoint: &CertifiedCheckpoint) -> Vec<String> {
     let as_of_ms = checkpoint.latest_as_of_ms();
     let (mut all, as_of) = (Vec::new(), page.time(as_of_ms));
     if age::is_old(as_of_ms, system::now_ms()) {
@@ -59,7 +59,7 @@ pub fn warnings(page: &Page, checkpoint: &CertifiedCheckpoint) -> Vec<String> {
 }
 
 /// Who certified the state that the report rests on.
-pub fn certificate(page: &mut Page, checkpoint: &CertifiedCheckpoint) {
+pub(crate) fn certificate(page: &mut Page, checkpoint: &CertifiedCheckpoint) {
     page.section("成员机构的认证", "Certificate of the members");
     let height = count(checkpoint.header().height);
     page.paragraph(
@@ -89,7 +89,7 @@ pub fn certificate(page: &mut Page, checkpoint: &CertifiedCheckpoint) {
 }
 
 /// What no certificate proves, and what this kind of report does not, in Chinese and in English.
-pub fn limits(page: &mut Page, not_shown: &[NotShown], own: &[(&str, &str)]) {
+pub(crate) fn limits(page: &mut Page, not_shown: &[NotShown], own: &[(&str, &str)]) {
     page.section("本报告不能证明什么", "What this report does not prove");
     let shared = not_shown.iter().map(|one| terms::CAVEAT.name(one.key()));
     let shared = shared.map(|both| both.in_language(page.language).to_owned());
@@ -112,7 +112,7 @@ pub fn limits(page: &mut Page, not_shown: &[NotShown], own: &[(&str, &str)]) {
 }
 
 /// The first step of an expert.
-pub fn begin_steps(page: &mut Page, chain: &Chain) {
+pub(crate) fn begin_steps(page: &mut Page, chain: &Chain) {
     page.section("专家如何重新核对", "How an expert repeats the check");
     page.step(
         "1. 向成员机构索取账本编号，核对它与下面的相同，不要只凭本报告。再把 HOST:PORT 换成任何一个节点的地址：节点的回答都会得到验证。",
@@ -126,7 +126,7 @@ pub fn begin_steps(page: &mut Page, chain: &Chain) {
 }
 
 /// The last step of an expert, which has this number.
-pub fn end_steps(page: &mut Page, checkpoint: &CertifiedCheckpoint, number: u32) {
+pub(crate) fn end_steps(page: &mut Page, checkpoint: &CertifiedCheckpoint, number: u32) {
     page.step(
         &format!("{number}. 按账本的规则从头重算全部区块。这一步需要节点的审计端口和客户端证书。"),
         &format!(

@@ -20,7 +20,7 @@ use crate::code::history::{self, History};
 use crate::signers::Signers;
 
 /// Writes the report. Returns it with its checkpoint and the number of states.
-pub async fn write(
+pub(crate) async fn write(
     session: &Session,
     code: &Hash,
     mut page: Page,

@@ -23,7 +23,7 @@ const BOOKKEEPING: [&str; 2] = ["expected_sequences", "first_change"];
 const CODE_DIGITS: u64 = 64;
 
 /// One line for each field of the message that has a text, a number or a list.
-pub fn lines(page: &Page, schema: &Schema, bytes: &[u8]) -> Vec<Line> {
+pub(crate) fn lines(page: &Page, schema: &Schema, bytes: &[u8]) -> Vec<Line> {
     let fields = write::message(schema, bytes).unwrap_or_default();
     let is_named_value = std::ptr::eq(schema, v1::NamedValue::schema());
     let line = |field: &Field| {
@@ -44,7 +44,7 @@ pub fn lines(page: &Page, schema: &Schema, bytes: &[u8]) -> Vec<Line> {
 }
 
 /// The lines that stand before a value under a name.
-pub fn standing(page: &Page, value: &ValueNow) -> Vec<Line> {
+pub(crate) fn standing(page: &Page, value: &ValueNow) -> Vec<Line> {
     let mut as_of = value.as_of_ms().map(|as_of_ms| {
         let time = page.time(as_of_ms);
         page.pick(format!("截至 {time}，"), format!("As of {time}, "))

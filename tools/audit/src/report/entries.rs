@@ -60,7 +60,7 @@ impl Listed {
 
 impl Findings<'_> {
     /// Writes the report.
-    pub fn write(&self, chain: &Chain, mut page: Page) -> Page {
+    pub(crate) fn write(&self, chain: &Chain, mut page: Page) -> Page {
         let about = self.heading(&mut page);
         closing::overview(&mut page, chain, &self.checkpoint, about);
         let warnings = closing::warnings(&page, &self.checkpoint);

@@ -20,7 +20,7 @@ use crate::values::{ValueNow, Values};
 
 /// Which entries a report has.
 #[derive(Debug, Clone, Copy)]
-pub enum About<'a> {
+pub(crate) enum About<'a> {
     Period,
     Office(&'a AuthorKey),
     Document(Hash),
@@ -28,14 +28,14 @@ pub enum About<'a> {
 
 /// Numbers of entries.
 #[derive(Debug, Clone, Copy, Default)]
-pub struct Total {
+pub(crate) struct Total {
     pub accepted: u64,
     pub rejected: u64,
 }
 
 /// What a search has found.
 #[derive(Debug)]
-pub struct Findings<'a> {
+pub(crate) struct Findings<'a> {
     pub about: About<'a>,
     /// The period that was asked for. That of `filter` may be a part of it.
     pub period: (u64, Option<u64>),
@@ -51,7 +51,7 @@ pub struct Findings<'a> {
 
 /// An entry that is shown by itself.
 #[derive(Debug)]
-pub struct Listed {
+pub(crate) struct Listed {
     pub found: Found,
     /// Whether the public cannot read its body.
     pub is_secret: bool,
@@ -60,7 +60,7 @@ pub struct Listed {
 }
 
 /// Searches the ledger, from a time on and before another one.
-pub async fn find<'a>(
+pub(crate) async fn find<'a>(
     session: &Session,
     about: About<'a>,
     (since_ms, to_ms): (u64, Option<u64>),
@@ -167,7 +167,7 @@ impl Listed {
 
 impl Findings<'_> {
     /// The numbers of all entries.
-    pub fn total(&self) -> Total {
+    pub(crate) fn total(&self) -> Total {
         let add = |sum: Total, total: &Total| Total {
             accepted: sum.accepted + total.accepted,
             rejected: sum.rejected + total.rejected,
@@ -176,7 +176,7 @@ impl Findings<'_> {
     }
 
     /// How many entries were found, and how many are listed.
-    pub fn counts(&self) -> (u64, u64) {
+    pub(crate) fn counts(&self) -> (u64, u64) {
         let total = self.total();
         (total.accepted + total.rejected, self.listed.len() as u64)
     }

@@ -46,7 +46,7 @@ pre { white-space: pre-wrap; overflow-wrap: anywhere; margin: 1mm 0 3mm; padding
 
 /// One line of a table's cell.
 #[derive(Debug, Clone)]
-pub enum Line {
+pub(crate) enum Line {
     Text(String),
     Strong(String),
     /// A name, which is broken only between words.
@@ -58,21 +58,21 @@ pub enum Line {
 }
 
 /// A cell of a table.
-pub type Cell = Vec<Line>;
+pub(crate) type Cell = Vec<Line>;
 
 /// A cell with one line of text.
-pub fn cell(text: impl ToString) -> Cell {
+pub(crate) fn cell(text: impl ToString) -> Cell {
     vec![Line::Text(text.to_string())]
 }
 
 /// Times are shown to the second, and "by this time" must stay true.
-pub fn rounded_up(time_ms: u64) -> u64 {
+pub(crate) fn rounded_up(time_ms: u64) -> u64 {
     time_ms.saturating_add(999)
 }
 
 /// A report that is being written.
 #[derive(Debug)]
-pub struct Page {
+pub(crate) struct Page {
     pub language: Language,
     /// Whether it shows something that the public cannot read. It is then marked.
     pub is_restricted: bool,
@@ -82,7 +82,7 @@ pub struct Page {
 }
 
 impl Page {
-    pub fn new(language: Language, utc_offset_ms: i64) -> Page {
+    pub(crate) fn new(language: Language, utc_offset_ms: i64) -> Page {
         Page {
             language,
             is_restricted: false,
@@ -93,7 +93,7 @@ impl Page {
     }
 
     /// The one of the two that is in the page's language.
-    pub fn pick<T>(&self, zh: T, en: T) -> T {
+    pub(crate) fn pick<T>(&self, zh: T, en: T) -> T {
         match self.language {
             Language::Chinese => zh,
             Language::English => en,
@@ -101,17 +101,17 @@ impl Page {
     }
 
     /// A term in the page's language.
-    pub fn term(&self, text: Bilingual<&'static str>) -> String {
+    pub(crate) fn term(&self, text: Bilingual<&'static str>) -> String {
         text.in_language(self.language).to_owned()
     }
 
     /// A name with its value.
-    pub fn labelled(&self, name: &str, value: &str) -> String {
+    pub(crate) fn labelled(&self, name: &str, value: &str) -> String {
         format!("{name}{}{value}", self.pick("：", ": "))
     }
 
     /// A time to the second, in the page's time zone.
-    pub fn time(&self, time_ms: u64) -> String {
+    pub(crate) fn time(&self, time_ms: u64) -> String {
         let time = timestamp(time_ms.saturating_add_signed(self.utc_offset_ms));
         match time.split_once('.') {
             Some((second, _)) => second.replace('T', " "),
@@ -120,27 +120,27 @@ impl Page {
     }
 
     /// The page's time zone, such as `UTC+08:00`.
-    pub fn zone(&self) -> String {
+    pub(crate) fn zone(&self) -> String {
         let sign = if self.utc_offset_ms < 0 { '-' } else { '+' };
         let minutes = self.utc_offset_ms.abs() / 60_000;
         format!("UTC{sign}{:02}:{:02}", minutes / 60, minutes % 60)
     }
 
-    pub fn title(&mut self, zh: &str, en: &str) {
+    pub(crate) fn title(&mut self, zh: &str, en: &str) {
         self.title = escape(self.pick(zh, en)).into_owned();
         self.add(html! { h1 { (self.title) } });
     }
 
-    pub fn section(&mut self, zh: &str, en: &str) {
+    pub(crate) fn section(&mut self, zh: &str, en: &str) {
         self.add(html! { h2 { (escape(self.pick(zh, en))) } });
     }
 
-    pub fn paragraph(&mut self, zh: &str, en: &str) {
+    pub(crate) fn paragraph(&mut self, zh: &str, en: &str) {
         self.add(html! { p { (escape(self.pick(zh, en))) } });
     }
 
     /// The findings, in a frame.
-    pub fn boxed(&mut self, sentences: &[String]) {
+    pub(crate) fn boxed(&mut self, sentences: &[String]) {
         self.add(html! {
             div class="box" { "\n"
                 @for sentence in sentences { p { (escape(sentence)) } "\n" }
@@ -148,7 +148,7 @@ impl Page {
         });
     }
 
-    pub fn list(&mut self, items: &[String]) {
+    pub(crate) fn list(&mut self, items: &[String]) {
         self.add(html! {
             ul { "\n"
                 @for item in items { li { (escape(item)) } "\n" }
@@ -157,7 +157,7 @@ impl Page {
     }
 
     /// An instruction with its commands.
-    pub fn step(&mut self, zh: &str, en: &str, commands: &[String]) {
+    pub(crate) fn step(&mut self, zh: &str, en: &str, commands: &[String]) {
         let commands = Vec::from_iter(commands.iter().map(|line| escape(line)));
         self.add(html! {
             div class="step" {
@@ -168,7 +168,7 @@ impl Page {
     }
 
     /// A table of names, in Chinese and in English, with their values.
-    pub fn facts(&mut self, facts: &[(&str, &str, Cell)]) {
+    pub(crate) fn facts(&mut self, facts: &[(&str, &str, Cell)]) {
         self.add(html! {
             table class="facts" { "\n"
                 @for (zh, en, value) in facts {
@@ -179,7 +179,7 @@ impl Page {
     }
 
     /// A table whose header is repeated on each page. Nothing if it has no rows.
-    pub fn table(&mut self, header: &[(&str, &str)], rows: &[Vec<Cell>]) {
+    pub(crate) fn table(&mut self, header: &[(&str, &str)], rows: &[Vec<Cell>]) {
         if rows.is_empty() {
             return;
         }
@@ -218,7 +218,7 @@ impl Page {
     }
 
     /// The whole document, which ends with space for the auditor's signature.
-    pub fn finish(self) -> String {
+    pub(crate) fn finish(self) -> String {
         let mark = self.pick(
             "本报告含有不公开的内容，请勿对外发布",
             "This report contains restricted data. Do not publish it.",

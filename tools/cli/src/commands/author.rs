@@ -51,7 +51,7 @@ struct AuthorView {
 pub async fn run(global: &Global, Command::List { no_index }: Command) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
     let bar = progress::bar(global, 0, "blocks");
-    let all = authors::list_with(&session, !no_index, &bar).await?;
+    let all = authors::list(&session, !no_index, &bar).await?;
     bar.finish();
     let mut views: Vec<AuthorView> = all.authors.iter().map(AuthorView::of).collect();
     views.sort_by(|a, b| (&a.role, &a.name).cmp(&(&b.role, &b.name)));

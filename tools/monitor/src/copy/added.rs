@@ -17,7 +17,7 @@ pub(super) struct AddedTable {
 
 impl AddedTable {
     /// Creates the table if it is missing. It gets the prefix if a user has taken its name.
-    pub fn create(&self, db: &Connection) -> rusqlite::Result<()> {
+    pub(crate) fn create(&self, db: &Connection) -> rusqlite::Result<()> {
         if self.name_in(db)? != self.name {
             return Ok(());
         }
@@ -39,7 +39,7 @@ impl AddedTable {
     }
 
     /// The name that the table has in this copy.
-    pub fn name_in(&self, db: &Connection) -> rusqlite::Result<String> {
+    pub(crate) fn name_in(&self, db: &Connection) -> rusqlite::Result<String> {
         let prefixed = format!("{PREFIX}{}", self.name);
         let mut select = db.prepare_cached("SELECT 1 FROM sqlite_schema WHERE name = ?")?;
         Ok(match select.exists([&prefixed])? {

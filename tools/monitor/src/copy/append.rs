@@ -89,18 +89,16 @@ fn write(
         acts.block(header, is_replayed.then_some(&state))?;
         let mut details = Vec::new();
         let orders = match &block.replay {
-            Replay::Yes(proposal) => {
-                match replayer.block_with_details(&mut state, &block.block, proposal) {
-                    Ok(replayed) => {
-                        details = replayed.1;
-                        OrderStates::Replayed(&state)
-                    }
-                    Err(failure) if failure.kind() == FailureKind::InvalidProof => {
-                        return Ok(Some((at, failure.to_string())));
-                    }
-                    Err(failure) => return Err(CopyError::Replay(failure)),
+            Replay::Yes(proposal) => match replayer.block(&mut state, &block.block, proposal) {
+                Ok(replayed) => {
+                    details = replayed.1;
+                    OrderStates::Replayed(&state)
                 }
-            }
+                Err(failure) if failure.kind() == FailureKind::InvalidProof => {
+                    return Ok(Some((at, failure.to_string())));
+                }
+                Err(failure) => return Err(CopyError::Replay(failure)),
+            },
             Replay::Stops(why) => {
                 state = DiskState::new(db);
                 stop_replay(db, why)?;

@@ -27,7 +27,7 @@ pub(crate) enum CopyError {
 }
 
 impl CopyError {
-    pub fn damaged(what: &str, error: impl std::fmt::Display) -> CopyError {
+    pub(crate) fn damaged(what: &str, error: impl std::fmt::Display) -> CopyError {
         CopyError::Damaged(format!("{what}: {error}"))
     }
 
@@ -46,7 +46,7 @@ impl CopyError {
     }
 
     /// The failure of the copy at `path`.
-    pub fn of(self, path: &Path) -> Failure {
+    pub(crate) fn of(self, path: &Path) -> Failure {
         let name = path.display();
         Failure::failed(match self {
             CopyError::Replay(failure) => {

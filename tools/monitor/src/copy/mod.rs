@@ -73,13 +73,13 @@ pub(crate) struct LedgerCopy {
 
 impl LedgerCopy {
     /// Creates the copy of a ledger with its genesis block, unless the file exists.
-    pub fn create(path: &Path, chain: &Chain) -> std::result::Result<(), Failure> {
+    pub(crate) fn create(path: &Path, chain: &Chain) -> std::result::Result<(), Failure> {
         open::create(path, chain).map_err(|error| error.of(path))
     }
 
     /// Opens a copy of the ledger `pin`. It is not written to before it has passed the checks, which
     /// cover all of it if it is small, or with `checks_all`.
-    pub fn open(
+    pub(crate) fn open(
         path: &Path,
         pin: &Hash,
         checks_all: bool,
@@ -96,7 +96,7 @@ impl LedgerCopy {
     }
 
     /// Begins `work` at once. It is finished also if the result is not awaited.
-    pub fn with<T, F>(
+    pub(crate) fn with<T, F>(
         &self,
         work: F,
     ) -> impl Future<Output = std::result::Result<T, Failure>> + use<T, F>
@@ -109,13 +109,13 @@ impl LedgerCopy {
             .run(move |(db, _)| work(db).map_err(|error| error.of(&path)))
     }
 
-    pub async fn tip(&self) -> std::result::Result<Tip, Failure> {
+    pub(crate) async fn tip(&self) -> std::result::Result<Tip, Failure> {
         let chain = self.chain.clone();
         self.with(move |db| read::tip(db, &chain)).await
     }
 
     /// Begins to add the blocks of a batch, as far as the rules compute them.
-    pub fn append(
+    pub(crate) fn append(
         &self,
         batch: Batch,
         config: Arc<Config>,
@@ -128,7 +128,7 @@ impl LedgerCopy {
     }
 
     /// Ends the replay.
-    pub async fn stop_replay(&self, why: &'static str) -> std::result::Result<(), Failure> {
+    pub(crate) async fn stop_replay(&self, why: &'static str) -> std::result::Result<(), Failure> {
         let stopped = self.with(move |db| {
             let transaction = db.unchecked_transaction()?;
             append::stop_replay(db, why)?;
@@ -137,7 +137,7 @@ impl LedgerCopy {
         stopped.await
     }
 
-    pub async fn build_indexes(&self) -> std::result::Result<(), Failure> {
+    pub(crate) async fn build_indexes(&self) -> std::result::Result<(), Failure> {
         let built = self.with(|db| {
             db.execute_batch(CAUGHT_UP)?;
             erased::empty_log(db).map(drop)
@@ -146,7 +146,7 @@ impl LedgerCopy {
     }
 
     /// Verifies the state of the replay against the last header.
-    pub async fn check_state(&self) -> std::result::Result<(), Failure> {
+    pub(crate) async fn check_state(&self) -> std::result::Result<(), Failure> {
         let chain = self.chain.clone();
         self.with(move |db| check::state(db, &read::tip(db, &chain)?))
             .await

@@ -28,7 +28,7 @@ pub(crate) struct Tip {
 }
 
 impl Tip {
-    pub fn height(&self) -> u64 {
+    pub(crate) fn height(&self) -> u64 {
         self.cursor.header().height
     }
 }

@@ -29,7 +29,7 @@ pub(crate) struct Limit {
 
 impl Limit {
     /// For a state that stays in its temporary file. The folders are those that SQLite tries.
-    pub fn of_temporary_folder() -> Limit {
+    pub(crate) fn of_temporary_folder() -> Limit {
         let named = ["SQLITE_TMPDIR", "TMPDIR"].into_iter();
         let usual = ["/var/tmp", "/usr/tmp", "/tmp"].map(PathBuf::from);
         let mut folders = named
@@ -47,7 +47,7 @@ impl Limit {
     }
 
     /// For a state that becomes part of the copy `db`.
-    pub fn of_copy(db: &Connection) -> Result<Limit> {
+    pub(crate) fn of_copy(db: &Connection) -> Result<Limit> {
         let file = "SELECT page_count * page_size FROM pragma_page_count, pragma_page_size";
         let mut blocks: u64 = db.query_row(file, [], |row| row.get(0))?;
         let mut missing = db.prepare(
@@ -70,7 +70,7 @@ impl Limit {
     }
 
     /// Fails if a state has more than this limit allows.
-    pub fn check(&self, bytes: u64) -> std::result::Result<(), Failure> {
+    pub(crate) fn check(&self, bytes: u64) -> std::result::Result<(), Failure> {
         if bytes <= self.bytes {
             return Ok(());
         }

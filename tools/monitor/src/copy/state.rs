@@ -54,7 +54,7 @@ pub(super) struct DiskState<C> {
 }
 
 impl<C: Borrow<Connection>> DiskState<C> {
-    pub fn new(db: C) -> Self {
+    pub(crate) fn new(db: C) -> Self {
         DiskState {
             db,
             buffer: BTreeMap::new(),
@@ -63,7 +63,7 @@ impl<C: Borrow<Connection>> DiskState<C> {
     }
 
     /// Writes the buffer into the open transaction.
-    pub fn flush(&mut self) -> rusqlite::Result<()> {
+    pub(crate) fn flush(&mut self) -> rusqlite::Result<()> {
         let db = self.db.borrow();
         let put = "ON CONFLICT DO UPDATE SET value = excluded.value";
         let mut small = db.prepare_cached(&format!("INSERT INTO state VALUES (?, ?) {put}"))?;

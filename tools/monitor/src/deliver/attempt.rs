@@ -39,7 +39,7 @@ pub(super) struct Attempt<'a> {
 impl Attempt<'_> {
     /// Works on a thread that nobody joins, so that an output that hangs delays no other, and the end of the
     /// monitor only briefly.
-    pub async fn run(
+    pub(crate) async fn run(
         &self,
         work: impl FnOnce() -> Outcome + Send + 'static,
     ) -> Result<Outcome, Failure> {
@@ -64,7 +64,7 @@ impl Attempt<'_> {
     }
 
     /// Begins at once to record the outcome, and returns it. That is finished also if the result is not awaited.
-    pub fn record(
+    pub(crate) fn record(
         &self,
         outcome: Outcome,
     ) -> impl Future<Output = Result<Outcome, Failure>> + use<> {

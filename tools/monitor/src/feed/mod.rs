@@ -60,7 +60,7 @@ pub(crate) enum Needs<'a> {
 }
 
 impl Needs<'_> {
-    pub fn without_replay(may_withhold: bool) -> Self {
+    pub(crate) fn without_replay(may_withhold: bool) -> Self {
         if may_withhold {
             Needs::Nothing
         } else {
@@ -97,7 +97,7 @@ pub(crate) struct Feed<'a> {
 
 impl<'a> Feed<'a> {
     /// The blocks after `cursor` up to `target`, whose members `epochs` must know.
-    pub fn new(
+    pub(crate) fn new(
         (session, deadline): (&'a Session, &'a Deadline<'a>),
         verifier: &'a Worker<()>,
         cursor: Cursor,
@@ -120,12 +120,12 @@ impl<'a> Feed<'a> {
     }
 
     /// Whether the target was returned.
-    pub fn is_done(&self) -> bool {
+    pub(crate) fn is_done(&self) -> bool {
         self.cursor.header().height >= self.target.header().height
     }
 
     /// The next batch. It has blocks or a fault; after a fault, the feed cannot be used.
-    pub async fn next(&mut self) -> Result<Batch, Failure> {
+    pub(crate) async fn next(&mut self) -> Result<Batch, Failure> {
         let deadline = self.deadline;
         let mut fault = deadline.wait("its blocks", self.receive()).await.err();
         let certified = self.received.iter().rposition(|it| it.checkpoint.is_some());

@@ -29,7 +29,7 @@ pub(crate) struct Limits {
 
 impl Format {
     /// `None` if the receiver is no robot.
-    pub fn limits(self) -> Option<Limits> {
+    pub(crate) fn limits(self) -> Option<Limits> {
         let (interval_ms, text_bytes) = match self {
             Format::Json => return None,
             // 20 requests a minute, of 20,000 bytes. JSON can double a text.

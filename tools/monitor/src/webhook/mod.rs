@@ -54,7 +54,7 @@ impl fmt::Debug for Url {
 
 impl Url {
     /// Returns the URL and its host.
-    pub fn read(&self) -> Result<(String, String), String> {
+    pub(crate) fn read(&self) -> Result<(String, String), String> {
         let (url, place) = match self {
             Url::Given(url) => (url.clone(), "url".to_owned()),
             Url::InFile(path) => (read(path)?, format!("the content of {}", path.display())),
@@ -77,7 +77,7 @@ fn read(path: &Path) -> Result<String, String> {
 
 impl Webhook {
     /// Posts an event as JSON.
-    pub fn post_event(&self, event: &Event, now_ms: u64) -> Result<(), Rejection> {
+    pub(crate) fn post_event(&self, event: &Event, now_ms: u64) -> Result<(), Rejection> {
         let body = event.line()?;
         // An event's id can have characters that the header must not have.
         let id = hash::plain(format!("{}:{}", event.chain_id, event.id).as_bytes());
@@ -87,7 +87,7 @@ impl Webhook {
     }
 
     /// Posts a text to a robot.
-    pub fn post_text(&self, text: &str, now_ms: u64) -> Result<(), Rejection> {
+    pub(crate) fn post_text(&self, text: &str, now_ms: u64) -> Result<(), Rejection> {
         let (mut url, mut body) = (self.url.read()?.0, self.format.body(text));
         match (self.format, self.key()?) {
             (Format::DingTalk, Some(key)) => url = sign::dingtalk(&key, &url, now_ms),
@@ -98,7 +98,7 @@ impl Webhook {
     }
 
     /// The key that signs its requests, if it has one.
-    pub fn key(&self) -> Result<Option<Vec<u8>>, String> {
+    pub(crate) fn key(&self) -> Result<Option<Vec<u8>>, String> {
         let Some(path) = &self.secret_file else {
             return Ok(None);
         };

@@ -37,7 +37,7 @@ pub(crate) struct Composer {
 
 impl Composer {
     /// Returns a text for the first of the `waiting` events, and for how many.
-    pub fn compose(&self, waiting: &[(u64, Event)], max_bytes: usize) -> (String, usize) {
+    pub(crate) fn compose(&self, waiting: &[(u64, Event)], max_bytes: usize) -> (String, usize) {
         let most = match (self.wording, self.suspects) {
             (Wording::Full, 0) if waiting.len() <= MAX_UNJOINED => 1,
             (Wording::Full, 0) => waiting.len(),
@@ -58,7 +58,7 @@ impl Composer {
     }
 
     /// Notes that the robot took a text with `count` events.
-    pub fn taken(&mut self, count: usize) {
+    pub(crate) fn taken(&mut self, count: usize) {
         self.suspects = self.suspects.saturating_sub(count);
         if self.suspects == 0 {
             self.wording = Wording::Full;
@@ -67,7 +67,7 @@ impl Composer {
 
     /// Notes that the robot refused a text with `count` events. Returns whether another text is left to try.
     /// If none is, the words were not the cause, and the next text has them again.
-    pub fn refused(&mut self, count: usize) -> bool {
+    pub(crate) fn refused(&mut self, count: usize) -> bool {
         self.suspects = count;
         match self.wording {
             Wording::Full if count > 1 && self.splits < MAX_SPLITS => self.splits += 1,

@@ -121,7 +121,6 @@ impl Selection {
         let follow_ups = follow_ups.map(|(of, people)| FollowUp {
             origin: Origin::new(of),
             term,
-            names: BTreeMap::new(),
             since_ms: people.iter().map(|it| it.since_ms).max(),
             people: Vec::from_iter(
                 people

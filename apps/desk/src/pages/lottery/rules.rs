@@ -521,7 +521,9 @@ async fn sign(
         let failure = failure.map(|message| message.replace(&format!("{}: ", path.display()), ""));
         DeskError::misfilled(failure)
     };
-    let rules = read_rules(session, &path).await.map_err(misfilled)?;
+    let rules = read_rules(session, &path, |units| Offer::read(&units.into()))
+        .await
+        .map_err(misfilled)?;
     let (kind, body) = (
         EntryKind::LotteryOpen,
         cairn_ledger::encoding::canonical::encode(&rules),

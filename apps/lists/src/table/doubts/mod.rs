@@ -52,12 +52,12 @@ pub(super) enum Doubt {
 
 impl Doubt {
     /// Whether other people's rows would be lost in this line.
-    pub fn loses_rows(&self) -> bool {
+    pub(crate) fn loses_rows(&self) -> bool {
         matches!(self, Doubt::Swallowed(_) | Doubt::Stray)
     }
 
     /// What is wrong, and behind a semicolon what to do.
-    pub fn describe(&self) -> Bilingual {
+    pub(crate) fn describe(&self) -> Bilingual {
         match *self {
             Doubt::Swallowed(ref rows) => {
                 let (count, rows) = (rows.len(), quoted(rows));
@@ -101,7 +101,7 @@ impl Doubt {
     }
 
     /// Like [`Doubt::describe`], for a line that nobody has confirmed.
-    pub fn asked(&self) -> Bilingual {
+    pub(crate) fn asked(&self) -> Bilingual {
         let Bilingual { zh, en } = self.describe();
         Bilingual::new(
             format!("{zh}。如果没有错，请确认这一行"),
@@ -167,7 +167,7 @@ pub(super) struct Habits {
 
 impl Habits {
     /// Learns from the first `rows` below the header.
-    pub fn of(
+    pub(crate) fn of(
         mut rows: Rows<'_>,
         header: &Header,
         main: Option<usize>,
@@ -211,7 +211,7 @@ impl Habits {
     }
 
     /// What may be wrong with the `row` that `rows` returned last.
-    pub fn doubt(&self, rows: &Rows<'_>, row: &StringRecord) -> Option<Doubt> {
+    pub(crate) fn doubt(&self, rows: &Rows<'_>, row: &StringRecord) -> Option<Doubt> {
         if let Some(doubt) = self.joined(rows, row) {
             return Some(doubt);
         }
@@ -333,7 +333,7 @@ impl Habits {
     }
 
     /// Whether the `row` that `rows` returned last has taken in what belongs to others.
-    pub fn joined(&self, rows: &Rows<'_>, row: &StringRecord) -> Option<Doubt> {
+    pub(crate) fn joined(&self, rows: &Rows<'_>, row: &StringRecord) -> Option<Doubt> {
         let swallowed = self.swallowed(row).map(Doubt::Swallowed);
         swallowed.or_else(|| rows.has_stray_quote(row).then_some(Doubt::Stray))
     }

@@ -63,7 +63,7 @@ impl Condition {
         Some(Condition(test, limit.parse().ok()?))
     }
 
-    pub fn holds(self, number: f64) -> bool {
+    pub(crate) fn holds(self, number: f64) -> bool {
         number.partial_cmp(&self.1).is_some_and(self.0)
     }
 }

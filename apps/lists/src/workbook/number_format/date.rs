@@ -27,7 +27,7 @@ pub(super) struct Date {
 }
 
 impl Date {
-    pub fn new(section: Section, calendar: Calendar) -> Option<Date> {
+    pub(crate) fn new(section: Section, calendar: Calendar) -> Option<Date> {
         let pieces = match section.locale {
             Locale::SystemDate => code::sections("yyyy-mm-dd").pop()?.pieces,
             Locale::SystemTime => code::sections("h:mm:ss").pop()?.pieces,
@@ -76,7 +76,7 @@ impl Date {
     }
 
     /// None if the number is no date.
-    pub fn show(&self, number: f64) -> Option<String> {
+    pub(crate) fn show(&self, number: f64) -> Option<String> {
         // Like Excel, round to the second or its last decimal, also into the next day.
         let serial = (number * self.steps).round() / self.steps + self.offset;
         if serial > LAST_DAY {

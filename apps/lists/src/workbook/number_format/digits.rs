@@ -30,7 +30,7 @@ fn count(pieces: &[Piece]) -> usize {
 
 impl Digits {
     /// None for fractions, exponents, and commas that scale a number.
-    pub fn new(pieces: Vec<Piece>) -> Option<Digits> {
+    pub(crate) fn new(pieces: Vec<Piece>) -> Option<Digits> {
         let mut digits = Digits {
             whole: Vec::new(),
             fraction: None,
@@ -69,7 +69,7 @@ impl Digits {
     }
 
     /// The text for a number that is not negative, and whether it was rounded to zero.
-    pub fn show(&self, number: f64) -> Option<(String, bool)> {
+    pub(crate) fn show(&self, number: f64) -> Option<(String, bool)> {
         let decimals = self.decimals();
         let scaled = scaled(number, decimals as i32 + 2 * i32::from(self.is_percent))?;
         let all = format!("{scaled:0decimals$}");

@@ -97,7 +97,7 @@ enum Shape {
 
 impl Format {
     /// The format with this code. None: a format that the file names, but does not define.
-    pub fn new(code: Option<&str>, calendar: Calendar) -> Format {
+    pub(crate) fn new(code: Option<&str>, calendar: Calendar) -> Format {
         let is_applied = calendar.mode.is_corrected && calendar.mode.numbers == Numbers::Shown;
         let mut as_stored = calendar;
         if is_applied {
@@ -111,7 +111,7 @@ impl Format {
     }
 
     /// What a cell with this number shows.
-    pub fn number(&self, number: f64) -> (String, Marks) {
+    pub(crate) fn number(&self, number: f64) -> (String, Marks) {
         let Some(sections) = &self.sections else {
             return self.otherwise.number(number);
         };
@@ -130,7 +130,7 @@ impl Format {
     }
 
     /// What a cell shows that stores a date as in ISO 8601, if that is another text.
-    pub fn date(&self, text: &str) -> (Option<String>, Marks) {
+    pub(crate) fn date(&self, text: &str) -> (Option<String>, Marks) {
         if self.sections.is_none() {
             let (shown, marks) = self.otherwise.text(text);
             return (shown, marks | Marks::DATE);
@@ -142,7 +142,7 @@ impl Format {
     }
 
     /// What a cell with this text shows, if that is another text.
-    pub fn text(&self, text: &str) -> (Option<String>, Marks) {
+    pub(crate) fn text(&self, text: &str) -> (Option<String>, Marks) {
         let Some(sections) = &self.sections else {
             return self.otherwise.text(text);
         };

@@ -33,7 +33,7 @@ enum Kind {
 
 impl Format {
     /// The format with this code. None: a format that the file names, but does not define.
-    pub fn new(code: Option<&str>, calendar: Calendar) -> Format {
+    pub(crate) fn new(code: Option<&str>, calendar: Calendar) -> Format {
         let mut format = Format {
             kind: Kind::Unknown,
             is_date: false,
@@ -71,7 +71,7 @@ impl Format {
     }
 
     /// What a cell with this number shows.
-    pub fn number(&self, number: f64) -> (String, Marks) {
+    pub(crate) fn number(&self, number: f64) -> (String, Marks) {
         let date = Marks::DATE.when(self.is_date);
         let section = usize::from(number < 0.0) + 2 * usize::from(number == 0.0);
         if self.is_blank[section] {
@@ -113,7 +113,7 @@ impl Format {
     }
 
     /// What a cell with this text shows, if that is another text.
-    pub fn text(&self, text: &str) -> (Option<String>, Marks) {
+    pub(crate) fn text(&self, text: &str) -> (Option<String>, Marks) {
         if self.is_blank[3] {
             return (None, Marks::UNSEEN);
         }

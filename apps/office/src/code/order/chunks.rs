@@ -16,7 +16,7 @@ use cairn_proto::v1::{self, EntryKind, Visibility};
 use super::changes::Change;
 
 /// The chunks of an order.
-pub struct Chunks<'a> {
+pub(crate) struct Chunks<'a> {
     pub session: &'a Session,
     pub order_id: Hash,
     pub visibility: Visibility,
@@ -32,7 +32,7 @@ pub struct Chunks<'a> {
 }
 
 impl<'a> Chunks<'a> {
-    pub fn new(
+    pub(crate) fn new(
         session: &'a Session,
         order_id: Hash,
         visibility: Visibility,

@@ -57,7 +57,7 @@ impl Term {
     }
 
     /// When the status ends, which may be never.
-    pub fn end_ms(self) -> u64 {
+    pub(crate) fn end_ms(self) -> u64 {
         match self.lapses_at_ms {
             0 => u64::MAX,
             at_ms => at_ms,
@@ -113,7 +113,7 @@ impl Term {
     }
 
     /// The first time from `now_ms` on at which it is stricter than `other`.
-    pub fn exceeds(self, other: Term, now_ms: u64) -> Option<u64> {
+    pub(crate) fn exceeds(self, other: Term, now_ms: u64) -> Option<u64> {
         let code = v1::CodeState {
             status: self.status,
             lapses_at_ms: self.lapses_at_ms,

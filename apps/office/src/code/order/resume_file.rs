@@ -31,7 +31,7 @@ const FORMAT: &str = "cairn-order-v1";
 
 /// A signed order, and the changes that its root commits to.
 #[derive(Debug, Clone, PartialEq)]
-pub struct SignedOrder {
+pub(crate) struct SignedOrder {
     pub chain_id: Hash,
     /// Time of signing, from which the order's durations are counted.
     pub signed_at_ms: u64,
@@ -69,18 +69,18 @@ struct Expected {
 
 impl SignedOrder {
     /// The id of the order.
-    pub fn id(&self) -> Hash {
+    pub(crate) fn id(&self) -> Hash {
         entry_id(&self.entry)
     }
 
     /// The signed envelope.
-    pub fn envelope(&self) -> Result<v1::Envelope, Failure> {
+    pub(crate) fn envelope(&self) -> Result<v1::Envelope, Failure> {
         canonical::decode(&self.entry.envelope)
             .map_err(|error| Failure::failed(format!("the order's envelope: {error}")))
     }
 
     /// Reads a resume file. None if it does not exist.
-    pub fn read(file: &Locked) -> Result<Option<SignedOrder>, Failure> {
+    pub(crate) fn read(file: &Locked) -> Result<Option<SignedOrder>, Failure> {
         let name = file.path().display();
         let text = match own_file::read(file.path()) {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
@@ -122,7 +122,7 @@ impl SignedOrder {
     }
 
     /// Writes the file and syncs it to disk. Replaces an existing one.
-    pub fn write(&self, file: &Locked, outcome: Option<&Outcome>) -> Result<(), Failure> {
+    pub(crate) fn write(&self, file: &Locked, outcome: Option<&Outcome>) -> Result<(), Failure> {
         let path = file.path();
         let expected = |(code, expected): &Change| Expected {
             code: hex::encode(code),
@@ -147,7 +147,7 @@ impl SignedOrder {
 
     /// Replaces the approvals by that of `approver`. This does not change the order's id: an order
     /// that lacked the approval was never recorded. Returns whether anything changed.
-    pub fn approved_by(
+    pub(crate) fn approved_by(
         &mut self,
         approver: Option<&dyn Signer>,
         session: &Session,
@@ -164,7 +164,7 @@ impl SignedOrder {
 
     /// Deletes the resume file of an order that can never be recorded, unless another run has
     /// deleted it, or has used it for a new order.
-    pub fn discard(&self, file: &Locked) -> Result<(), Failure> {
+    pub(crate) fn discard(&self, file: &Locked) -> Result<(), Failure> {
         if SignedOrder::read(file)?.is_none_or(|found| found.id() != self.id()) {
             return Ok(());
         }
@@ -175,7 +175,7 @@ impl SignedOrder {
 
     /// Checks that the file contains this order. Sequence numbers are not compared,
     /// because they were read when the order was signed.
-    pub fn same_as(&self, request: &OrderRequest<'_>, path: &Path) -> Result<(), Failure> {
+    pub(crate) fn same_as(&self, request: &OrderRequest<'_>, path: &Path) -> Result<(), Failure> {
         let name = path.display();
         let another = "for a new order, choose another resume file";
         if self.chain_id != *request.chain_id {
@@ -261,7 +261,7 @@ impl SignedOrder {
 }
 
 /// The order that the caller describes.
-pub struct OrderRequest<'a> {
+pub(crate) struct OrderRequest<'a> {
     pub chain_id: &'a Hash,
     /// The codes, in the order of the CSV file.
     pub codes: &'a [[u8; 32]],

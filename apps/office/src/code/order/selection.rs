@@ -43,7 +43,7 @@ pub(super) struct Selection {
 impl Selection {
     /// A warning that names the codes which become stricter now, but lose later days of their present restriction.
     /// A code has only one status, so no order can keep both.
-    pub fn warning(&self) -> Option<String> {
+    pub(crate) fn warning(&self) -> Option<String> {
         let eased = self.eased.iter();
         let shortened = eased.filter(|eased| eased.overlap.easing == Easing::StricterButShorter);
         let shortened = Vec::from_iter(shortened);

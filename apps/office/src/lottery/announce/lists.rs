@@ -39,9 +39,6 @@ pub enum Kind {
 }
 
 impl Kind {
-    /// All kinds.
-    pub const ALL: &[Kind] = &[Kind::Winners, Kind::WaitingList, Kind::Choices];
-
     /// What people call it.
     pub fn name(self) -> Bilingual<&'static str> {
         let (zh, en) = match self {

@@ -7,7 +7,7 @@ use phonenumber::metadata::DATABASE;
 /// The first mobile number in a cell: 11 digits for mainland China, and otherwise `00`, the country code and
 /// the number. A plus sign would begin a formula. None for landlines, for numbers that their country does not
 /// have, and for those that are masked or rounded.
-pub fn mobile(cell: &str) -> Option<String> {
+pub(crate) fn mobile(cell: &str) -> Option<String> {
     let cell = cell.replace(['\n', '\t'], "/");
     let cell = plain(&cell);
     let is_in_number = |c: char| c.is_ascii_digit() || " -+().".contains(c);

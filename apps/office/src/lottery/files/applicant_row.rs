@@ -83,7 +83,7 @@ impl From<Bilingual> for RowError {
 }
 
 impl Columns {
-    pub fn find(table: &Table, names: &ColumnNames) -> Result<Columns, TableError> {
+    pub(crate) fn find(table: &Table, names: &ColumnNames) -> Result<Columns, TableError> {
         let place = |wanted: &String| table.column(wanted);
         Ok(Columns {
             tier: names.tier.as_ref().map(place).transpose()?,
@@ -95,7 +95,7 @@ impl Columns {
     }
 
     /// Reads the `record` that `rows` returned last.
-    pub fn row<'a>(
+    pub(crate) fn row<'a>(
         &self,
         rows: &Rows<'_>,
         record: &'a StringRecord,

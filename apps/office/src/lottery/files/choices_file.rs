@@ -86,12 +86,7 @@ impl Choice {
 
 impl Offer {
     /// Fails if a unit was chosen that is not on offer. Its name can be written in another way.
-    pub fn check(&self, choice: &Choice) -> Result<(), String> {
-        self.check_in_both(choice).map_err(|what| what.en)
-    }
-
-    /// Like [`Offer::check`], with the message in both languages.
-    pub fn check_in_both(&self, choice: &Choice) -> Result<(), Bilingual> {
+    pub fn check(&self, choice: &Choice) -> Result<(), Bilingual> {
         match choice.result {
             Chosen => self.expect(&choice.unit),
             _ => Ok(()),
@@ -109,7 +104,7 @@ pub fn read(list: &ListSource, offer: Option<&Offer>) -> Result<Vec<Choice>, Fai
 }
 
 /// Like [`read`], but returns the invalid lines beside the valid choices.
-pub fn examine(
+pub(crate) fn examine(
     list: &ListSource,
     offer: Option<&Offer>,
 ) -> Result<(Vec<Choice>, Problems), Failure> {
@@ -142,7 +137,7 @@ fn read_with_problems(
         let result_text = result.map_or("", field);
         let read = choice(rows.cell(&row, number), rows.cell(&row, unit), result_text);
         let offered = match (&read, offer) {
-            (Ok(Some(choice)), Some(offer)) => offer.check_in_both(choice),
+            (Ok(Some(choice)), Some(offer)) => offer.check(choice),
             _ => Ok(()),
         };
         match offered.and(read) {
@@ -276,7 +271,9 @@ mod tests {
             fs::write(&path, text).unwrap();
             let offer = Offer::read(&(&path).into()).unwrap();
             let check = |result: ChoiceResult, unit: &str| {
-                offer.check(&Choice::new(RowName::Number(1), result, unit))
+                offer
+                    .check(&Choice::new(RowName::Number(1), result, unit))
+                    .map_err(|what| what.en)
             };
             assert_eq!(check(Chosen, "３\u{2013}1202A"), Ok(()));
             assert_eq!(check(Absent, ""), Ok(()));

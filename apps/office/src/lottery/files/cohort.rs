@@ -284,13 +284,8 @@ impl Cohort {
         self.identities.len()
     }
 
-    /// Whether there are no applicants.
-    pub fn is_empty(&self) -> bool {
-        self.len() == 0
-    }
-
     /// Number of empty rows in the file, which were skipped.
-    pub fn empty_rows(&self) -> u64 {
+    pub(crate) fn empty_rows(&self) -> u64 {
         self.empty_rows
     }
 
@@ -300,7 +295,7 @@ impl Cohort {
     }
 
     /// Line number of `serial` in the file.
-    pub fn line(&self, serial: usize) -> u64 {
+    pub(crate) fn line(&self, serial: usize) -> u64 {
         self.lines[serial]
     }
 
@@ -310,7 +305,7 @@ impl Cohort {
     }
 
     /// Whether the file has a column for the applicants' keys.
-    pub fn has_holder_keys(&self) -> bool {
+    pub(crate) fn has_holder_keys(&self) -> bool {
         self.holder_keys.is_some()
     }
 
@@ -399,7 +394,7 @@ impl Cohort {
 
 /// Indexes of repeated tags, each with the index of the first occurrence. Sorting by the first
 /// bytes of the tags limits memory use to 16 bytes per row.
-pub fn repeats(tags: &[[u8; 32]]) -> Vec<(usize, usize)> {
+pub(crate) fn repeats(tags: &[[u8; 32]]) -> Vec<(usize, usize)> {
     // Tags are uniformly distributed: those that begin with the same two bits are a quarter of all,
     // which one core sorts.
     const PREFIX_BITS: u32 = 2;

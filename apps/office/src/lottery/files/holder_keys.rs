@@ -13,7 +13,7 @@ const REHEARSAL: &str = "cairn rehearsal, holder secrets";
 
 /// A new holder key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Made {
+pub(crate) struct Made {
     /// The secret key, which only the applicant may get.
     pub secret: [u8; 32],
     /// The Ed25519 public key, which is part of the row.
@@ -22,7 +22,7 @@ pub struct Made {
 
 /// Creates the keys for these serials on all cores, because a key takes a hundred times as long as
 /// the rest of a row. With a `seed`, the keys are always the same, for rehearsals.
-pub fn make(serials: &[u64], seed: Option<&[u8; 32]>) -> Vec<Made> {
+pub(crate) fn make(serials: &[u64], seed: Option<&[u8; 32]>) -> Vec<Made> {
     let seed = seed.map(|seed| blake3::derive_key(REHEARSAL, seed));
     let serials = serials.par_iter();
     serials.map(|serial| one(*serial, seed.as_ref())).collect()

@@ -18,4 +18,4 @@ pub mod receipts;
 pub(super) mod roster;
 pub(super) mod rules_file;
 pub mod tag_files;
-pub mod tag_key;
+pub(crate) mod tag_key;

@@ -34,7 +34,7 @@ pub struct Offer {
 
 impl Offer {
     /// Units that are in no file. Messages call them `name`.
-    pub fn of(name: &str, units: &[String]) -> Offer {
+    pub(crate) fn of(name: &str, units: &[String]) -> Offer {
         let places = units.iter().map(|unit| plain_name(unit)).zip(0..);
         Offer {
             name: name.to_owned(),
@@ -63,7 +63,7 @@ impl Offer {
     }
 
     /// Like [`Offer::read`], but returns the invalid lines beside the valid units.
-    pub fn examine(list: &ListSource) -> Result<(Offer, Problems), Failure> {
+    pub(crate) fn examine(list: &ListSource) -> Result<(Offer, Problems), Failure> {
         let mut problems = Problems::default();
         let units = Table::read(list).and_then(|table| units_in(table, &mut problems));
         let units = units.map_err(|error| error.failure(&list.path))?;

@@ -27,7 +27,7 @@ use super::receipts::{About, Lines, Receipt, ReceiptsError, Writer, io};
 /// output for an empty input, keyed with a secret. Without the secret, known salts tell nothing
 /// about the others. Asking the operating system for each salt was much slower for large rosters.
 #[derive(Debug, Clone)]
-pub enum SaltSource {
+pub(crate) enum SaltSource {
     /// A random secret, which is not stored.
     Random,
     /// A fixed secret for one lottery, so that a rehearsal can be repeated with the same result.
@@ -39,7 +39,7 @@ const SALTS_AT_ONCE: usize = 1 << 14;
 
 /// The salts and holder keys of all rows, by serial.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Openings {
+pub(crate) struct Openings {
     /// One salt per row.
     pub salts: Vec<[u8; 32]>,
     /// One entry per row, or empty if nobody has a key.
@@ -48,13 +48,13 @@ pub struct Openings {
 
 impl Openings {
     /// The holder key of `serial`. Empty if it has none.
-    pub fn holder_key(&self, serial: usize) -> &[u8] {
+    pub(crate) fn holder_key(&self, serial: usize) -> &[u8] {
         let key = self.holder_keys.get(serial).and_then(Option::as_ref);
         key.map_or(&[], |key| &key[..])
     }
 
     /// Number of rows with a holder key.
-    pub fn keys(&self) -> usize {
+    pub(crate) fn keys(&self) -> usize {
         self.holder_keys.iter().flatten().count()
     }
 }
@@ -63,7 +63,7 @@ impl Openings {
 /// receipts stay, and those that are missing are added. With `office_keys`, applicants without an own
 /// key get one. `meanwhile` runs in parallel to writing the file, which uses one core and waits for
 /// the disk; it must not fail or have side effects.
-pub fn openings<T>(
+pub(crate) fn openings<T>(
     path: &Path,
     about: &About,
     cohort: &Cohort,

@@ -129,7 +129,7 @@ impl ReceiptFile {
         clippy::disallowed_methods,
         reason = "nothing of the old content is kept"
     )]
-    pub fn write(&self, path: &Path) -> std::io::Result<()> {
+    pub(crate) fn write(&self, path: &Path) -> std::io::Result<()> {
         if path.is_file() && ReceiptFile::read(path).is_ok_and(|old| !self.supersedes(&old)) {
             return Err(Irreplaceable::Receipt.error());
         }
@@ -175,7 +175,7 @@ impl ReceiptFile {
 
 impl Receipt {
     /// What opens the row, for the verifier.
-    pub fn opening(&self) -> Opening<'_> {
+    pub(crate) fn opening(&self) -> Opening<'_> {
         Opening {
             salt: &self.salt,
             identity: &self.identity,

@@ -189,14 +189,18 @@ pub struct About {
 
 impl About {
     /// [`About::needs_state`] for a lottery with these rules.
-    pub fn is_state_needed(rules: &v1::LotteryOpen) -> bool {
+    pub(crate) fn is_state_needed(rules: &v1::LotteryOpen) -> bool {
         rules.first_number > 0 || rules.notice_ms > 0 || rules.test_draw
     }
 }
 
 /// Finds the receipt of one serial. None if the file does not contain it. Fails if the file belongs
 /// to another lottery.
-pub fn find(path: &Path, lottery_id: &Hash, serial: u64) -> Result<Option<Receipt>, ReceiptsError> {
+pub(crate) fn find(
+    path: &Path,
+    lottery_id: &Hash,
+    serial: u64,
+) -> Result<Option<Receipt>, ReceiptsError> {
     let mut lines = Lines::open(path, lottery_id)?;
     while let Some(receipt) = lines.next_receipt()? {
         if receipt.serial == serial {
@@ -253,7 +257,7 @@ pub fn without_secrets(lottery_id: &Hash, from: &Path, to: &Path) -> Result<u64,
 }
 
 /// Writes a file of receipts.
-pub struct Writer<W: Write> {
+pub(crate) struct Writer<W: Write> {
     lines: CsvWriter<W>,
     with_secrets: bool,
     /// Whether lines get check letters. Copies of older files have the format of these.
@@ -266,7 +270,7 @@ pub struct Writer<W: Write> {
 
 impl<W: Write> Writer<W> {
     /// Creates the writer and writes the header.
-    pub fn new(file: W, about: &About, with_secrets: bool) -> std::io::Result<Writer<W>> {
+    pub(crate) fn new(file: W, about: &About, with_secrets: bool) -> std::io::Result<Writer<W>> {
         let columns = if with_secrets {
             HEADER.len()
         } else {
@@ -298,7 +302,7 @@ impl<W: Write> Writer<W> {
     }
 
     /// Writes one receipt.
-    pub fn line<T: AsRef<str>, K: AsRef<[u8]>>(
+    pub(crate) fn line<T: AsRef<str>, K: AsRef<[u8]>>(
         &mut self,
         receipt: &Receipt<T, K>,
     ) -> std::io::Result<()> {
@@ -322,7 +326,7 @@ impl<W: Write> Writer<W> {
     }
 
     /// Flushes the buffers.
-    pub fn finish(self) -> std::io::Result<()> {
+    pub(crate) fn finish(self) -> std::io::Result<()> {
         self.lines.finish().map(drop)
     }
 }

@@ -17,7 +17,7 @@ use super::cohort::Cohort;
 use super::openings::Openings;
 
 /// All rows in the record of a lottery, by serial, also those that corrections removed.
-pub fn recorded(record: &Record) -> Result<Vec<Row>, Failure> {
+pub(crate) fn recorded(record: &Record) -> Result<Vec<Row>, Failure> {
     let tiers = record.lottery.rules()?.tiers.len();
     let mut rows = Vec::new();
     for chunk in record.chunks() {
@@ -29,7 +29,7 @@ pub fn recorded(record: &Record) -> Result<Vec<Row>, Failure> {
 }
 
 /// The rows to register.
-pub struct Roster<'a> {
+pub(crate) struct Roster<'a> {
     cohort: &'a Cohort,
     tags: Vec<[u8; 32]>,
     commitments: Vec<[u8; 32]>,
@@ -43,7 +43,7 @@ const ROOTED_ROWS: usize = 1 << 12;
 
 impl<'a> Roster<'a> {
     /// Creates the rows of `cohort`. `tags` and `openings` have one entry per row.
-    pub fn new(cohort: &'a Cohort, tags: Vec<[u8; 32]>, openings: &Openings) -> Roster<'a> {
+    pub(crate) fn new(cohort: &'a Cohort, tags: Vec<[u8; 32]>, openings: &Openings) -> Roster<'a> {
         let mut commitments = vec![[0; 32]; cohort.len()];
         let batches = commitments.par_chunks_mut(ROOTED_ROWS).enumerate();
         let roots = batches.map(|(batch, portion)| {
@@ -67,12 +67,12 @@ impl<'a> Roster<'a> {
     }
 
     /// Number of rows.
-    pub fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.cohort.len()
     }
 
     /// The root over the first `rows` rows.
-    pub fn root(&self, rows: usize) -> Hash {
+    pub(crate) fn root(&self, rows: usize) -> Hash {
         let mut roots = self.roots[..rows / ROOTED_ROWS].to_vec();
         let leaf = |serial: usize| {
             let (commitment, tag) = (self.commitments[serial], self.tags[serial]);
@@ -86,7 +86,7 @@ impl<'a> Roster<'a> {
     }
 
     /// The body of the chunk that begins with row `first`, and its number of rows.
-    pub fn chunk(&self, lottery_id: &Hash, first: usize) -> (Bytes, usize) {
+    pub(crate) fn chunk(&self, lottery_id: &Hash, first: usize) -> (Bytes, usize) {
         let rows = MAX_CHUNK_ROWS.min(self.len() - first);
         let serials = first..first + rows;
         let cells = serials.clone().map(|serial| self.cohort.cell(serial));

@@ -11,7 +11,7 @@ use cairn_proto::v1;
 
 /// Why a rules file was rejected.
 #[derive(Debug, thiserror::Error)]
-pub enum RulesError {
+pub(crate) enum RulesError {
     /// The file is not valid TOML, or a key is unknown, missing or malformed.
     #[error("{0}")]
     Toml(#[from] Mistake),
@@ -42,7 +42,7 @@ impl RulesError {
 
 /// Parses the rules in `text`, for a ledger with this edition of the rules whose genesis lists
 /// `beacons`. `read_units` reads the file that the key `units_file` names.
-pub fn parse_with(
+pub(crate) fn parse_with(
     beacons: &[v1::BeaconChain],
     edition: u32,
     text: &str,

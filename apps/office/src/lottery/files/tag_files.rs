@@ -76,7 +76,7 @@ impl TagFileError {
 }
 
 /// Applies the notary's tag key to inner tags, which gives the tags in the rows.
-pub fn blind(notary_tag_key: &TagKey, inner_tags: &[[u8; 32]]) -> Vec<[u8; 32]> {
+pub(crate) fn blind(notary_tag_key: &TagKey, inner_tags: &[[u8; 32]]) -> Vec<[u8; 32]> {
     let inner_tags = inner_tags.par_iter();
     inner_tags.map(|inner| notary_tag_key.tag(inner)).collect()
 }
@@ -101,7 +101,7 @@ pub fn write_outer(
 }
 
 /// Reads the registrar's file, whose inner tags must all differ.
-pub fn read_inner(path: &Path, of: &LotteryRef) -> Result<Vec<[u8; 32]>, TagFileError> {
+pub(crate) fn read_inner(path: &Path, of: &LotteryRef) -> Result<Vec<[u8; 32]>, TagFileError> {
     let file = Reader::open(path)?;
     let (inner_tags, _) = file.read(INNER, of)?;
     reject_repeats(path, &inner_tags)?;
@@ -109,7 +109,7 @@ pub fn read_inner(path: &Path, of: &LotteryRef) -> Result<Vec<[u8; 32]>, TagFile
 }
 
 /// Reads the notary's file, which must contain exactly these `inner_tags`, in this order.
-pub fn read_outer(
+pub(crate) fn read_outer(
     path: &Path,
     of: &LotteryRef,
     inner_tags: &[[u8; 32]],

@@ -7,7 +7,7 @@ use cairn_ledger::apps::lottery::roster::{TagKey, tag_key_commitment};
 
 /// The owner of a tag key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Office {
+pub(crate) enum Office {
     /// The registrar, whose key blinds identities.
     Registrar,
     /// The notary, whose key blinds the registrar's inner tags.
@@ -16,7 +16,7 @@ pub enum Office {
 
 /// Derives the tag key for this lottery. It must match the commitment in the rules, because other
 /// tags would not reveal duplicates.
-pub fn key_for(lottery: &Proven, office: Office, key: &Secret) -> Result<TagKey, Failure> {
+pub(crate) fn key_for(lottery: &Proven, office: Office, key: &Secret) -> Result<TagKey, Failure> {
     let rules = lottery.rules()?;
     let (name, committed) = match office {
         Office::Registrar => ("registrar", &rules.registrar_tag_key_commitment),

@@ -59,7 +59,7 @@ fn unproven_absence(what: &str, not_found: Failure) -> Failure {
 }
 
 /// Verifies a proof, and that `receipt` opens its row.
-pub fn verify(
+pub(crate) fn verify(
     chain: &Chain,
     proof: &v1::ApplicantProof,
     lottery_id: &Hash,

@@ -77,7 +77,7 @@ impl Query {
     }
 
     /// Verifies the present proof from a node.
-    pub async fn ask(&self, session: &Session) -> Result<Proven, Failure> {
+    pub(crate) async fn ask(&self, session: &Session) -> Result<Proven, Failure> {
         let proof = self.fetch(session).await?;
         self.verify(&session.chain, &proof, Some(session.node().to_owned()))
     }

@@ -21,7 +21,7 @@ pub const MAX_LISTED: usize = 1_000;
 
 /// A lottery's roster on the ledger.
 #[derive(Debug, Clone, Copy)]
-pub struct OnLedger<'a> {
+pub(crate) struct OnLedger<'a> {
     /// The lottery's state.
     pub lottery: &'a v1::LotteryState,
     /// All rows, by serial.
@@ -30,27 +30,27 @@ pub struct OnLedger<'a> {
 
 impl<'a> OnLedger<'a> {
     /// The rows that take part, with their serials.
-    pub fn taking_part(self) -> impl Iterator<Item = (usize, &'a Row)> {
+    pub(crate) fn taking_part(self) -> impl Iterator<Item = (usize, &'a Row)> {
         let rows = self.rows.iter().enumerate();
         rows.filter(move |(serial, _)| takes_part(self.lottery, *serial as u64))
     }
 
     /// The rows that corrections removed, with their serials.
-    pub fn removed(self) -> impl Iterator<Item = (usize, &'a Row)> {
+    pub(crate) fn removed(self) -> impl Iterator<Item = (usize, &'a Row)> {
         let serials = self.lottery.removed.iter();
         let serials = serials.filter_map(|serial| usize::try_from(*serial).ok());
         serials.filter_map(move |serial| Some((serial, self.rows.get(serial)?)))
     }
 
     /// The names of the tiers.
-    pub fn tiers(self) -> Vec<&'a str> {
+    pub(crate) fn tiers(self) -> Vec<&'a str> {
         let tiers = self.lottery.rules.iter().flat_map(|rules| &rules.tiers);
         tiers.map(|tier| tier.name.as_str()).collect()
     }
 }
 
 /// Finds the row of each line by its tag, and compares both.
-pub fn compare(
+pub(crate) fn compare(
     cohort: &Cohort,
     tags: &[[u8; 32]],
     receipts: &[Option<Receipt>],
@@ -198,19 +198,13 @@ pub struct Finding {
 
 impl<'a> Findings<'a> {
     /// None yet, about this lottery.
-    pub fn of(lottery: &'a v1::LotteryState) -> Findings<'a> {
+    pub(crate) fn of(lottery: &'a v1::LotteryState) -> Findings<'a> {
         Findings {
             listed: Vec::new(),
             count: 0,
             chinese: Vec::new(),
             lottery,
         }
-    }
-
-    /// Adds a finding.
-    pub fn add(&mut self, line: Option<u64>, serial: Option<u64>, what: impl Into<String>) {
-        let what = what.into();
-        self.add_bilingual(line, serial, Bilingual::new(what.clone(), what));
     }
 
     /// Adds a finding that is described in both languages.

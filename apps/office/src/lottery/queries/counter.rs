@@ -18,7 +18,7 @@ use cairn_proto::v1::{self, LotteryStage};
 
 /// The lottery, and the shop that redeems prizes.
 #[derive(Debug, Clone)]
-pub struct Counter {
+pub(crate) struct Counter {
     /// The chain id.
     pub chain_id: Hash,
     /// The lottery's id.
@@ -106,7 +106,7 @@ pub enum Rejection {
 
 impl Rejection {
     /// A stable name that programs can compare; the ledger's own, if it has one for this reason.
-    pub fn reason(&self) -> &'static str {
+    pub(crate) fn reason(&self) -> &'static str {
         match self {
             Rejection::Unreadable(_) => "REDEMPTION_CODE_UNREADABLE",
             Rejection::Expired(_) | Rejection::Ahead(_) => "REDEMPTION_CODE_EXPIRED",
@@ -134,7 +134,7 @@ impl From<Rejection> for Failure {
 
 impl Counter {
     /// Decodes a scanned code, and checks its age.
-    pub fn read(&self, text: &str, now_ms: u64) -> Result<RedemptionCode, Rejection> {
+    pub(crate) fn read(&self, text: &str, now_ms: u64) -> Result<RedemptionCode, Rejection> {
         let code = RedemptionCode::from_text(text)?;
         match freshness(code.signed_at_ms, now_ms) {
             Freshness::Fresh => Ok(code),
@@ -144,7 +144,7 @@ impl Counter {
     }
 
     /// Checks that the prize in a verified proof can be redeemed with this code now.
-    pub fn check(
+    pub(crate) fn check(
         &self,
         code: &RedemptionCode,
         checked: &Checked,
@@ -197,7 +197,7 @@ impl Counter {
     }
 
     /// Describes an earlier redemption of the prize.
-    pub fn twice(
+    pub(crate) fn twice(
         &self,
         lottery: &v1::LotteryState,
         place: &v1::PlaceState,

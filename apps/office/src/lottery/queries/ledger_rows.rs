@@ -15,14 +15,14 @@ use crate::lottery::files::roster;
 
 /// The rows of a lottery, and its record.
 #[derive(Debug)]
-pub struct LedgerRows {
+pub(crate) struct LedgerRows {
     record: Record,
     rows: Vec<Row>,
 }
 
 impl LedgerRows {
     /// Reads the rows from a node. The progress counts blocks.
-    pub async fn fetch(
+    pub(crate) async fn fetch(
         session: &Session,
         lottery_id: &Hash,
         progress: &dyn Progress,
@@ -42,7 +42,7 @@ impl LedgerRows {
     }
 
     /// The rows with the lottery's state.
-    pub fn roster(&self) -> OnLedger<'_> {
+    pub(crate) fn roster(&self) -> OnLedger<'_> {
         OnLedger {
             lottery: &self.record.lottery.state,
             rows: &self.rows,

@@ -16,7 +16,7 @@ pub struct Listed {
 
 impl Listed {
     /// Whether there is something to check: several tiers, or a notice period.
-    pub fn is_checked(lottery: &v1::LotteryState) -> bool {
+    pub(crate) fn is_checked(lottery: &v1::LotteryState) -> bool {
         let rules = lottery.rules.as_ref();
         rules.is_some_and(|rules| rules.tiers.len() > 1 || rules.notice_ms > 0)
     }

@@ -18,7 +18,7 @@ pub mod compare_roster;
 pub mod counter;
 pub mod export;
 pub mod fetch;
-pub mod ledger_rows;
+pub(crate) mod ledger_rows;
 pub mod list;
 pub mod listed;
 pub mod pending;

@@ -10,7 +10,7 @@ use tonic::Response;
 const PAGE: u32 = 10_000;
 
 /// The serials at the first `ranks` ranks of a tier, as listed by nodes.
-pub async fn ranking(
+pub(crate) async fn ranking(
     session: &Session,
     lottery: &Proven,
     tier: u32,

@@ -39,7 +39,7 @@ pub(crate) struct RankedRow {
 }
 
 impl RankedRow {
-    pub fn has_prize(&self) -> bool {
+    pub(crate) fn has_prize(&self) -> bool {
         matches!(self.verdict, Verdict::Won { .. } | Verdict::Promoted { .. })
     }
 }

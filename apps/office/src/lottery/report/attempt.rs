@@ -19,7 +19,7 @@ use super::subject::{Subject, fact, hash, number, place};
 const MAX_BATCHES: usize = 60;
 
 /// Writes the section.
-pub fn section(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
+pub(crate) fn section(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
     let (state, all) = (attempt.state, subject.rules.max_attempts);
     let number = state.attempt;
     page.section(Bilingual::new(
@@ -131,7 +131,7 @@ fn digits(
 }
 
 /// Says which applicant called which digit, in their order.
-pub fn called(subject: &Subject<'_>, lottery: &v1::LotteryState) -> Bilingual {
+pub(crate) fn called(subject: &Subject<'_>, lottery: &v1::LotteryState) -> Bilingual {
     let one = |called: Digit| {
         let (number, digit) = (count(subject.number_of(called.caller)), called.digit);
         let zh = format!("{number} 号报 {digit}");

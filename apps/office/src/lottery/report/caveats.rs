@@ -9,7 +9,7 @@ use super::subject::Subject;
 use crate::lottery::told;
 
 /// Writes both sections.
-pub fn section(page: &mut Html, subject: &Subject<'_>) {
+pub(crate) fn section(page: &mut Html, subject: &Subject<'_>) {
     let is_whole = subject.has_full_layout();
     if is_whole {
         // On one page together: otherwise the last page can contain the end of a sentence only.
@@ -35,7 +35,7 @@ pub fn section(page: &mut Html, subject: &Subject<'_>) {
 }
 
 /// Writes the second section.
-pub fn unproven(page: &mut Html, subject: &Subject<'_>) {
+pub(crate) fn unproven(page: &mut Html, subject: &Subject<'_>) {
     page.section(Bilingual::new("本报告不能证明", "What this does not show"));
     page.list(&match subject.form {
         Form::First => of_first_form(subject),

@@ -22,7 +22,7 @@ use crate::lottery::told;
 const LISTED: usize = 5_000;
 
 /// Writes the section. Nothing if no order of choice is published and nobody gave up a prize.
-pub fn section(page: &mut Html, subject: &Subject<'_>) {
+pub(crate) fn section(page: &mut Html, subject: &Subject<'_>) {
     let Some(attempt) = subject.history.attempts.last() else {
         return;
     };
@@ -50,7 +50,7 @@ pub fn section(page: &mut Html, subject: &Subject<'_>) {
 }
 
 /// Writes where the choices are recorded. The third form has this in its appendix.
-pub fn recorded(page: &mut Html, subject: &Subject<'_>) {
+pub(crate) fn recorded(page: &mut Html, subject: &Subject<'_>) {
     if let Some(attempt) = subject.history.attempts.last() {
         entries(page, subject, &attempt.choices);
     }
@@ -58,7 +58,7 @@ pub fn recorded(page: &mut Html, subject: &Subject<'_>) {
 
 /// The index of the order of choice among the results, once some of it is published. The section then has a
 /// table of all who could choose.
-pub fn published_order(attempt: &Attempt<'_>) -> Option<u32> {
+pub(crate) fn published_order(attempt: &Attempt<'_>) -> Option<u32> {
     let (tier, _) = order_of_choice(attempt.state)?;
     attempt.published(tier).next().map(|_| tier)
 }
@@ -141,7 +141,7 @@ fn choosers<'a>(
 
 /// The rows against which an objection was upheld. Lotteries with an order of choice were opened in
 /// edition 4 or later, where this also holds in later attempts.
-pub fn struck(history: &History<'_>) -> BTreeSet<u64> {
+pub(crate) fn struck(history: &History<'_>) -> BTreeSet<u64> {
     let objections = history.attempts.iter().flat_map(|a| &a.objections);
     let upheld = objections.filter(|o| o.decision() == RulingDecision::Upheld);
     let serials = upheld.flat_map(|o| &o.objection.1.serials);

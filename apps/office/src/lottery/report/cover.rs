@@ -21,7 +21,7 @@ use crate::print::qr::Qr;
 const LISTED: usize = 20_000;
 
 /// Writes the page. `link` is the address at which anybody can check the lottery with a browser.
-pub fn page(page: &mut Html, subject: &Subject<'_>, link: Option<&str>) {
+pub(crate) fn page(page: &mut Html, subject: &Subject<'_>, link: Option<&str>) {
     let heading = match subject.rules.test_draw {
         false => Bilingual::new("摇号事实报告", "Facts of one lottery"),
         true => Bilingual::new("测试摇号事实报告", "Facts of a test draw"),
@@ -62,7 +62,7 @@ pub fn page(page: &mut Html, subject: &Subject<'_>, link: Option<&str>) {
 
 /// Lists all winners, if the first page has no space for them. If winners choose in order, the rest of
 /// that page is needed for rounds and digits.
-pub fn winners(page: &mut Html, subject: &Subject<'_>) {
+pub(crate) fn winners(page: &mut Html, subject: &Subject<'_>) {
     let Some(attempt) = subject.history.attempts.last() else {
         return;
     };

@@ -9,7 +9,7 @@ use cairn_client::language::Bilingual;
 use cairn_proto::v1::{LotteryStage, Role, RulingDecision};
 
 /// The newest edition of the rules that the first form knows.
-pub const LAST_EDITION: u32 = 4;
+pub(crate) const LAST_EDITION: u32 = 4;
 
 /// Today's words, and those of the first form. The first row that matches counts, so phrases come before
 /// the words in them. A row with equal sides keeps a phrase that the first form had, too.
@@ -42,7 +42,7 @@ const WORDS: [(&str, &str); 25] = [
 ];
 
 /// A Chinese text of this program, as the first form has it. Never pass text from a ledger.
-pub fn chinese(mut text: &str) -> String {
+pub(crate) fn chinese(mut text: &str) -> String {
     let mut first = String::with_capacity(text.len());
     while let Some(next) = text.chars().next() {
         let same = &text[..next.len_utf8()];
@@ -55,7 +55,7 @@ pub fn chinese(mut text: &str) -> String {
 }
 
 /// The stage of a lottery.
-pub fn stage(stage: LotteryStage) -> Bilingual {
+pub(crate) fn stage(stage: LotteryStage) -> Bilingual {
     match stage {
         LotteryStage::Unspecified => Bilingual::new("未知", "unknown"),
         LotteryStage::Open => Bilingual::new("登记中", "open: rows are registered"),
@@ -69,7 +69,7 @@ pub fn stage(stage: LotteryStage) -> Bilingual {
 }
 
 /// The role of an institution.
-pub fn role(role: Role) -> Bilingual {
+pub(crate) fn role(role: Role) -> Bilingual {
     match role {
         Role::Unspecified => Bilingual::new("无", "no role"),
         Role::Notary => Bilingual::new("公证机构", "notary"),
@@ -84,7 +84,7 @@ pub fn role(role: Role) -> Bilingual {
 }
 
 /// The decision about an objection.
-pub fn decision(decision: RulingDecision) -> Bilingual {
+pub(crate) fn decision(decision: RulingDecision) -> Bilingual {
     match decision {
         RulingDecision::Unspecified => Bilingual::new("待裁定", "waits for a ruling"),
         RulingDecision::Dismissed => Bilingual::new("驳回", "dismissed"),

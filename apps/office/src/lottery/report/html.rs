@@ -112,7 +112,7 @@ const THIRD: &str = r"<style>
 
 /// A page that is being written.
 #[derive(Debug)]
-pub struct Html {
+pub(crate) struct Html {
     written: String,
     form: Form,
     /// What closes the elements around all sections.
@@ -121,7 +121,7 @@ pub struct Html {
 
 /// A table cell.
 #[derive(Debug, Clone)]
-pub enum Cell {
+pub(crate) enum Cell {
     /// Text; a line break starts a new line.
     Text(String),
     /// A hash, a key or a signature.
@@ -139,7 +139,7 @@ pub enum Cell {
 impl Html {
     /// Begins a page with this title. A mark is at the top of each printed page, and a lottery's id at its
     /// foot.
-    pub fn new(form: Form, title: &str, mark: Option<Bilingual>, id: Option<Hash>) -> Html {
+    pub(crate) fn new(form: Form, title: &str, mark: Option<Bilingual>, id: Option<Hash>) -> Html {
         let mut page = Html {
             written: String::new(),
             form,
@@ -175,19 +175,19 @@ impl Html {
     }
 
     /// Returns the complete page.
-    pub fn finish(mut self) -> String {
+    pub(crate) fn finish(mut self) -> String {
         self.markup(self.end);
         self.written
     }
 
     /// Adds markup from this program's source.
-    pub fn markup(&mut self, markup: &'static str) -> &mut Html {
+    pub(crate) fn markup(&mut self, markup: &'static str) -> &mut Html {
         self.written.push_str(markup);
         self
     }
 
     /// Adds text, escaped.
-    pub fn text(&mut self, text: &str) -> &mut Html {
+    pub(crate) fn text(&mut self, text: &str) -> &mut Html {
         for character in text.chars() {
             match character {
                 '&' => self.written.push_str("&amp;"),
@@ -213,7 +213,7 @@ impl Html {
     }
 
     /// Adds a text in the languages of the form.
-    pub fn bilingual(&mut self, both: Bilingual) -> &mut Html {
+    pub(crate) fn bilingual(&mut self, both: Bilingual) -> &mut Html {
         self.markup("<span lang=\"zh-Hans\">").chinese(&both.zh);
         if self.form != Form::Third {
             self.markup("</span> <span class=\"en\" lang=\"en\">")
@@ -223,7 +223,7 @@ impl Html {
     }
 
     /// Adds a paragraph in each language of the form.
-    pub fn paragraph(&mut self, both: Bilingual) -> &mut Html {
+    pub(crate) fn paragraph(&mut self, both: Bilingual) -> &mut Html {
         self.markup("<p lang=\"zh-Hans\">").chinese(&both.zh);
         if self.form != Form::Third {
             self.markup("</p>\n<p class=\"en\" lang=\"en\">")
@@ -233,17 +233,17 @@ impl Html {
     }
 
     /// Adds the heading of a section.
-    pub fn section(&mut self, both: Bilingual) -> &mut Html {
+    pub(crate) fn section(&mut self, both: Bilingual) -> &mut Html {
         self.markup("<h2>").bilingual(both).markup("</h2>\n")
     }
 
     /// Adds a heading within a section.
-    pub fn heading(&mut self, both: Bilingual) -> &mut Html {
+    pub(crate) fn heading(&mut self, both: Bilingual) -> &mut Html {
         self.markup("<h3>").bilingual(both).markup("</h3>\n")
     }
 
     /// Adds a table with names and values. Nothing if it is empty.
-    pub fn facts(&mut self, facts: &[(Bilingual, Cell)]) -> &mut Html {
+    pub(crate) fn facts(&mut self, facts: &[(Bilingual, Cell)]) -> &mut Html {
         if facts.is_empty() {
             return self;
         }
@@ -257,7 +257,7 @@ impl Html {
     }
 
     /// Adds a table with a header. Nothing if it has no rows.
-    pub fn table(&mut self, header: &[Bilingual], rows: &[Vec<Cell>]) -> &mut Html {
+    pub(crate) fn table(&mut self, header: &[Bilingual], rows: &[Vec<Cell>]) -> &mut Html {
         if rows.is_empty() {
             return self;
         }
@@ -279,7 +279,7 @@ impl Html {
     }
 
     /// Adds a list of sentences.
-    pub fn list(&mut self, sentences: &[Bilingual]) -> &mut Html {
+    pub(crate) fn list(&mut self, sentences: &[Bilingual]) -> &mut Html {
         self.markup("<ul>\n");
         for sentence in sentences {
             self.markup("<li>")
@@ -290,7 +290,7 @@ impl Html {
     }
 
     /// Adds a grid of numbers.
-    pub fn numbers(&mut self, numbers: impl IntoIterator<Item = u64>) -> &mut Html {
+    pub(crate) fn numbers(&mut self, numbers: impl IntoIterator<Item = u64>) -> &mut Html {
         self.markup("<ol class=\"serials\">\n");
         for number in numbers {
             self.markup("<li>").text(&count(number)).markup("</li>\n");
@@ -299,7 +299,7 @@ impl Html {
     }
 
     /// Adds a QR code as SVG.
-    pub fn qr(&mut self, qr: &Qr) -> &mut Html {
+    pub(crate) fn qr(&mut self, qr: &Qr) -> &mut Html {
         self.written.push_str(&qr.svg());
         self
     }
@@ -327,13 +327,13 @@ impl Html {
 }
 
 /// Formats a time to the second.
-pub fn second(ms: u64) -> Bilingual {
+pub(crate) fn second(ms: u64) -> Bilingual {
     let Bilingual { zh, en } = time(ms - ms % 1_000);
     Bilingual::new(zh.replace(".000", ""), en.replace(".000", ""))
 }
 
 /// Formats the time from one second to another.
-pub fn period(from_ms: u64, until_ms: u64) -> Bilingual {
+pub(crate) fn period(from_ms: u64, until_ms: u64) -> Bilingual {
     let [from, until] = [from_ms, until_ms].map(second);
     let until_zh = until.zh.replace("北京时间 ", "");
     let from_en = from.en.replace(" UTC", "");

@@ -19,7 +19,7 @@ mod sealed_forms;
 mod statement;
 mod subject;
 mod summary;
-pub mod words;
+pub(crate) mod words;
 
 use cairn_client::failure::Failure;
 use cairn_ledger::chain::Chain;
@@ -28,19 +28,9 @@ pub use self::form::{Form, Part};
 use cairn_audit::lottery::history::History;
 use cairn_audit::lottery::record::Record;
 
-/// Writes the report. `node` is the URL of a node that serves the page for browsers; the first page
-/// then gets a QR code that links there.
+/// Writes the report; in a form with parts, this is the main part. Fails for a lottery that is newer than the form.
+/// `node` is the URL of a node that serves the web UI; the first page then gets a QR code that links there.
 pub fn html(
-    chain: &Chain,
-    record: &Record,
-    history: &History<'_>,
-    node: Option<&str>,
-) -> Result<String, Failure> {
-    html_in(Form::default(), chain, record, history, node)
-}
-
-/// Like [`html`], in any form; of one with parts, this is the main part. Fails for a lottery that is newer than the form.
-pub fn html_in(
     form: Form,
     chain: &Chain,
     record: &Record,
@@ -56,24 +46,13 @@ pub fn html_in(
         )));
     }
     match form.has_parts() {
-        true => part_in(form, Part::Main, chain, record, history, node),
+        true => part(form, Part::Main, chain, record, history, node),
         false => page::of(form, chain, record, history, node),
     }
 }
 
-/// Writes a part of the report in the third form. The statement needs a result that counts.
+/// Writes a part of the report, in a form that [has parts](Form::has_parts). The statement needs a result that counts.
 pub fn part(
-    part: Part,
-    chain: &Chain,
-    record: &Record,
-    history: &History<'_>,
-    node: Option<&str>,
-) -> Result<String, Failure> {
-    part_in(Form::Third, part, chain, record, history, node)
-}
-
-/// Like [`part`], in any form that [has parts](Form::has_parts).
-pub fn part_in(
     form: Form,
     part: Part,
     chain: &Chain,

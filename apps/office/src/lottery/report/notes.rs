@@ -17,7 +17,7 @@ use super::subject::{Subject, fact};
 use crate::lottery::told;
 
 /// The row of the first page.
-pub fn on_cover(subject: &Subject<'_>) -> Option<(Bilingual, Cell)> {
+pub(crate) fn on_cover(subject: &Subject<'_>) -> Option<(Bilingual, Cell)> {
     if subject.form == Form::First {
         return None;
     }
@@ -90,7 +90,7 @@ pub fn on_cover(subject: &Subject<'_>) -> Option<(Bilingual, Cell)> {
 }
 
 /// Writes the section.
-pub fn section(page: &mut Html, subject: &Subject<'_>) {
+pub(crate) fn section(page: &mut Html, subject: &Subject<'_>) {
     if subject.form == Form::First {
         return;
     }
@@ -116,7 +116,7 @@ pub fn section(page: &mut Html, subject: &Subject<'_>) {
 }
 
 /// Whether winners may have other units than those in the record.
-pub fn may_lack_choices(subject: &Subject<'_>) -> bool {
+pub(crate) fn may_lack_choices(subject: &Subject<'_>) -> bool {
     let is_open = subject.facts.caveats.contains(&Caveat::RecordIncomplete);
     subject.form != Form::First
         && is_open

@@ -17,7 +17,7 @@ use super::summary::{self, chinese};
 use super::{attempt, caveats, choices, cover, notes, roster, statement, words};
 
 /// Writes the report on a lottery that was recomputed. `node` is the URL of the page for browsers.
-pub fn of(
+pub(crate) fn of(
     form: Form,
     chain: &Chain,
     record: &Record,
@@ -37,7 +37,7 @@ pub fn of(
 }
 
 /// Writes a part of a form that has parts.
-pub fn part(
+pub(crate) fn part(
     form: Form,
     part: Part,
     chain: &Chain,

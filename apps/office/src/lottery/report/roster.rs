@@ -10,7 +10,7 @@ use super::html::{self, Cell, Html};
 use super::subject::{Subject, fact, hash, number, place};
 
 /// Writes the section.
-pub fn section(page: &mut Html, subject: &Subject<'_>) {
+pub(crate) fn section(page: &mut Html, subject: &Subject<'_>) {
     let state = &subject.record.lottery.state;
     let corrections = journey::corrections(state);
     // A correction opens the roster again.

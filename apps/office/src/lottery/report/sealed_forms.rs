@@ -16,7 +16,7 @@ use cairn_ledger::chain::Chain;
 
 use crate::lottery::told;
 
-pub fn facts(chain: &Chain, record: &Record) -> LotteryFacts {
+pub(crate) fn facts(chain: &Chain, record: &Record) -> LotteryFacts {
     let mut others = record.facts(chain).others;
     if let OtherDraws::Known { draws, .. } = &mut others {
         draws.retain(|draw| draw.is_uncertified);
@@ -29,13 +29,13 @@ pub fn facts(chain: &Chain, record: &Record) -> LotteryFacts {
     facts
 }
 
-pub fn forget_hearings(choices: &mut BTreeMap<u64, ChoiceHistory>) {
+pub(crate) fn forget_hearings(choices: &mut BTreeMap<u64, ChoiceHistory>) {
     for replacement in choices.values_mut().flat_map(|it| &mut it.replacements) {
         replacement.hearing_ms = None;
     }
 }
 
-pub fn others(others: &OtherDraws) -> Option<Bilingual> {
+pub(crate) fn others(others: &OtherDraws) -> Option<Bilingual> {
     let (all, Bilingual { zh, en }) = told::listed_others(others)?;
     Some(Bilingual::new(
         format!(
@@ -51,7 +51,7 @@ pub fn others(others: &OtherDraws) -> Option<Bilingual> {
     ))
 }
 
-pub fn caveat(caveat: Caveat) -> Bilingual {
+pub(crate) fn caveat(caveat: Caveat) -> Bilingual {
     match caveat {
         Caveat::OtherDraws => Bilingual::new(
             "同一件事只摇了这一场：主办方还有其他已摇出而未确认的摇号",

@@ -17,7 +17,7 @@ use crate::lottery::told;
 const BLANK: &str = "＿＿＿＿＿＿";
 
 /// Writes the page. Fails if there is no result that counts.
-pub fn page(page: &mut Html, subject: &Subject<'_>) -> Result<(), Failure> {
+pub(crate) fn page(page: &mut Html, subject: &Subject<'_>) -> Result<(), Failure> {
     let lottery = &subject.record.lottery;
     lottery.expect_result()?;
     let (state, rules) = (&lottery.state, subject.rules);

@@ -23,7 +23,7 @@ use super::html::Cell;
 use super::sealed_forms;
 
 /// Data that the sections share.
-pub struct Subject<'a> {
+pub(crate) struct Subject<'a> {
     /// The [layout](Form::layout) of the report's form.
     pub form: Form,
     pub form_number: u32,
@@ -40,7 +40,7 @@ pub struct Subject<'a> {
 }
 
 impl<'a> Subject<'a> {
-    pub fn of(
+    pub(crate) fn of(
         form: Form,
         chain: &'a Chain,
         record: &'a Record,
@@ -68,13 +68,13 @@ impl<'a> Subject<'a> {
     }
 
     /// The ledger time of the report.
-    pub fn now_ms(&self) -> u64 {
+    pub(crate) fn now_ms(&self) -> u64 {
         self.record.lottery.checkpoint.header().timestamp_ms
     }
 
     /// When contributions begin, and when they ended as far as that is recorded. A closed lottery has no
     /// close: it waits for everybody, and the last contribution decides.
-    pub fn contributions(&self, attempt: &Attempt<'_>) -> Vec<(u64, Bilingual)> {
+    pub(crate) fn contributions(&self, attempt: &Attempt<'_>) -> Vec<(u64, Bilingual)> {
         let (state, rules) = (attempt.state, self.rules);
         let Some(begins) = seed_begins(state) else {
             return Vec::new();
@@ -109,12 +109,12 @@ impl<'a> Subject<'a> {
     }
 
     /// The number that people see for a row.
-    pub fn number_of(&self, serial: u64) -> u64 {
+    pub(crate) fn number_of(&self, serial: u64) -> u64 {
         number_of(&self.record.lottery.state, serial)
     }
 
     /// Numbers of rows, as a table cell.
-    pub fn numbers(&self, serials: impl IntoIterator<Item = u64>) -> Cell {
+    pub(crate) fn numbers(&self, serials: impl IntoIterator<Item = u64>) -> Cell {
         let all = serials.into_iter();
         let all: Vec<String> = all.map(|serial| count(self.number_of(serial))).collect();
         match all.is_empty() {
@@ -125,7 +125,7 @@ impl<'a> Subject<'a> {
 
     /// Words about serials. Where people are counted from another number than 0, the report shows their
     /// numbers instead, and says so.
-    pub fn by_number(&self, zh: &str, en: &str) -> Bilingual {
+    pub(crate) fn by_number(&self, zh: &str, en: &str) -> Bilingual {
         match self.rules.first_number {
             0 => Bilingual::new(zh, en),
             _ => Bilingual {
@@ -136,7 +136,7 @@ impl<'a> Subject<'a> {
     }
 
     /// A Chinese text that counts applicants. Those who choose flats are families.
-    pub fn counting(&self, zh: &str) -> String {
+    pub(crate) fn counting(&self, zh: &str) -> String {
         match self.rules.order_of_choice && self.form != Form::First {
             true => zh.replace('人', "户"),
             false => zh.to_owned(),
@@ -145,7 +145,7 @@ impl<'a> Subject<'a> {
 
     /// Whether pages are tied to the seal by their footer, and winners are listed by number. The first
     /// form has this only for lotteries that use something that edition 4 of the rules added.
-    pub fn has_full_layout(&self) -> bool {
+    pub(crate) fn has_full_layout(&self) -> bool {
         if self.form != Form::First {
             return true;
         }
@@ -156,12 +156,12 @@ impl<'a> Subject<'a> {
     }
 
     /// Whether rows that are not drawn in one tier enter a later one.
-    pub fn has_rounds(&self) -> bool {
+    pub(crate) fn has_rounds(&self) -> bool {
         rounds::are_consecutive(self.rules)
     }
 
     /// What a tier is called. Consecutive ones are rounds.
-    pub fn tier_word(&self) -> Bilingual {
+    pub(crate) fn tier_word(&self) -> Bilingual {
         match self.has_rounds() {
             false => Bilingual::new("组别", "Tier"),
             true => Bilingual::new("轮次", "Round"),
@@ -169,7 +169,7 @@ impl<'a> Subject<'a> {
     }
 
     /// The name of a tier, or of the order of choice behind the last one.
-    pub fn tier_name(&self, tier: u32) -> Cell {
+    pub(crate) fn tier_name(&self, tier: u32) -> Cell {
         if rounds::choice_tier(self.rules) == Some(tier) {
             return Cell::Bilingual(Bilingual::new("选房顺序", "order of choice"));
         }
@@ -178,7 +178,7 @@ impl<'a> Subject<'a> {
     }
 
     /// An institution's name and key.
-    pub fn office(&self, key: &[u8]) -> Cell {
+    pub(crate) fn office(&self, key: &[u8]) -> Cell {
         let hex = hex::encode(key);
         match self.record.names.get(key) {
             "" => Cell::Hash(hex),
@@ -187,7 +187,7 @@ impl<'a> Subject<'a> {
     }
 
     /// The names of an entry's signers, the author first.
-    pub fn signers(&self, entry: &Recorded) -> Cell {
+    pub(crate) fn signers(&self, entry: &Recorded) -> Cell {
         let name = |key: &[u8]| match self.record.names.get(key) {
             "" => hex::encode(key),
             name => name.to_owned(),
@@ -199,22 +199,22 @@ impl<'a> Subject<'a> {
 }
 
 /// An entry's leaf index and id.
-pub fn place(entry: &Recorded) -> Cell {
+pub(crate) fn place(entry: &Recorded) -> Cell {
     Cell::Hash(format!("{}\n{}", count(entry.leaf_index), entry.id))
 }
 
 /// A row in a table of facts.
-pub fn fact(zh: &str, en: &str, value: Cell) -> (Bilingual, Cell) {
+pub(crate) fn fact(zh: &str, en: &str, value: Cell) -> (Bilingual, Cell) {
     (Bilingual::new(zh, en), value)
 }
 
 /// A number, as a table cell.
-pub fn number(number: impl Into<u64>) -> Cell {
+pub(crate) fn number(number: impl Into<u64>) -> Cell {
     Cell::Text(count(number.into()))
 }
 
 /// A hash, as a table cell, or a note if it is empty.
-pub fn hash(bytes: &[u8]) -> Cell {
+pub(crate) fn hash(bytes: &[u8]) -> Cell {
     match bytes.is_empty() {
         true => Cell::Bilingual(Bilingual::new("无", "none")),
         false => Cell::Hash(hex::encode(bytes)),

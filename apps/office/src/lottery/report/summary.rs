@@ -19,18 +19,18 @@ use crate::lottery::files::roster;
 const LISTED: usize = 5_000;
 
 /// A text of the third form, which has no English.
-pub fn chinese(text: impl Into<String>) -> Bilingual {
+pub(crate) fn chinese(text: impl Into<String>) -> Bilingual {
     Bilingual::new(text, "")
 }
 
 /// The lines of the first page that the notary fills in by hand. Anything typed would have to be kept with the
 /// record, or the report could not be reproduced.
-pub fn blanks() -> [(Bilingual, Cell); 2] {
+pub(crate) fn blanks() -> [(Bilingual, Cell); 2] {
     ["公证书编号", "摇号地点"].map(|name| (chinese(name), Cell::Text(String::new())))
 }
 
 /// The lines of the first page about what happened after the draw.
-pub fn on_cover(subject: &Subject<'_>) -> Vec<(Bilingual, Cell)> {
+pub(crate) fn on_cover(subject: &Subject<'_>) -> Vec<(Bilingual, Cell)> {
     let Some(attempt) = subject.history.attempts.last() else {
         return Vec::new();
     };
@@ -65,7 +65,7 @@ fn all_objections<'a>(subject: &'a Subject<'_>) -> impl Iterator<Item = &'a Obje
 }
 
 /// How many objections there are, and what came of them.
-pub fn objections(subject: &Subject<'_>) -> String {
+pub(crate) fn objections(subject: &Subject<'_>) -> String {
     let all = all_objections(subject).count();
     let decided = |(decision, name): (RulingDecision, &str)| {
         let such = all_objections(subject).filter(|it| it.decision() == decision);
@@ -85,7 +85,7 @@ pub fn objections(subject: &Subject<'_>) -> String {
 }
 
 /// Lists the objections. Their entries and documents are in the appendix.
-pub fn objections_section(page: &mut Html, subject: &Subject<'_>) {
+pub(crate) fn objections_section(page: &mut Html, subject: &Subject<'_>) {
     let row = |objected: &Objected<'_>| {
         let (_, objection) = objected.objection;
         let about = match objection.serials.is_empty() {
@@ -110,7 +110,11 @@ pub fn objections_section(page: &mut Html, subject: &Subject<'_>) {
 }
 
 /// Lists the waiting lists. They are not among the published entries, so the lottery is drawn again.
-pub fn waiting_lists(page: &mut Html, chain: &Chain, subject: &Subject<'_>) -> Result<(), Failure> {
+pub(crate) fn waiting_lists(
+    page: &mut Html,
+    chain: &Chain,
+    subject: &Subject<'_>,
+) -> Result<(), Failure> {
     let lottery = &subject.record.lottery;
     let state = &lottery.state;
     let tiers = subject.rules.tiers.iter().zip(&state.results);
@@ -151,7 +155,7 @@ pub fn waiting_lists(page: &mut Html, chain: &Chain, subject: &Subject<'_>) -> R
 }
 
 /// Lists the promotions of a lottery without an order of choice, whose section would have them.
-pub fn promotions(page: &mut Html, subject: &Subject<'_>) {
+pub(crate) fn promotions(page: &mut Html, subject: &Subject<'_>) {
     let attempt = subject.history.attempts.last();
     let promotions = attempt.iter().flat_map(|attempt| &attempt.promotions);
     let rows = promotions.map(|(_, promotion)| {

@@ -5,22 +5,22 @@ use cairn_client::terms;
 use cairn_proto::v1::{LotteryStage, Role, RulingDecision};
 
 /// The stage of a lottery.
-pub fn stage(stage: LotteryStage) -> Bilingual {
+pub(crate) fn stage(stage: LotteryStage) -> Bilingual {
     terms::stage(stage).into()
 }
 
 /// The role of an institution.
-pub fn role(role: Role) -> Bilingual {
+pub(crate) fn role(role: Role) -> Bilingual {
     terms::role(role).into()
 }
 
 /// The decision about an objection.
-pub fn decision(decision: RulingDecision) -> Bilingual {
+pub(crate) fn decision(decision: RulingDecision) -> Bilingual {
     terms::decision(decision).into()
 }
 
 /// Yes or no.
-pub fn yes(holds: bool) -> Bilingual {
+pub(crate) fn yes(holds: bool) -> Bilingual {
     match holds {
         true => Bilingual::new("是", "yes"),
         false => Bilingual::new("否", "no"),
@@ -28,7 +28,7 @@ pub fn yes(holds: bool) -> Bilingual {
 }
 
 /// A duration in its largest whole unit.
-pub fn duration(ms: u64) -> Bilingual {
+pub(crate) fn duration(ms: u64) -> Bilingual {
     let units = [
         (86_400_000, "天", "days"),
         (3_600_000, "小时", "hours"),

@@ -28,7 +28,7 @@ pub(super) struct User(u64);
 
 impl User {
     /// A new one.
-    pub fn next() -> User {
+    pub(crate) fn next() -> User {
         static COUNT: AtomicU64 = AtomicU64::new(0);
         User(COUNT.fetch_add(1, Ordering::Relaxed))
     }
@@ -40,7 +40,7 @@ pub(super) struct SharedModule(Arc<Mutex<Module>>);
 
 impl SharedModule {
     /// The module in this file. It is loaded when it is needed.
-    pub fn of(path: &Path) -> SharedModule {
+    pub(crate) fn of(path: &Path) -> SharedModule {
         // The system loads a library once, under whichever name.
         let file = std::fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
         let new = || {
@@ -54,7 +54,7 @@ impl SharedModule {
     }
 
     /// Uses the module, when nobody else does.
-    pub fn with<T>(
+    pub(crate) fn with<T>(
         &self,
         act: impl FnOnce(&mut Module) -> Result<T, Failure>,
     ) -> Result<T, Failure> {
@@ -67,7 +67,7 @@ impl SharedModule {
     }
 
     /// Notes that a user needs no login any more.
-    pub fn leave(&self, user: User) {
+    pub(crate) fn leave(&self, user: User) {
         lock(&self.0).leave(user);
     }
 }
@@ -90,7 +90,7 @@ struct Login {
 
 impl Module {
     /// The tokens that are plugged in. The error of one does not hide the others.
-    pub fn tokens(&mut self) -> Result<Vec<Result<Connection, Failure>>, Failure> {
+    pub(crate) fn tokens(&mut self) -> Result<Vec<Result<Connection, Failure>>, Failure> {
         let context = self.context()?;
         let slots = context.get_slots_with_token();
         let slots = slots.map_err(|error| token_error(&error))?.into_iter();
@@ -103,7 +103,7 @@ impl Module {
     }
 
     /// The token with this key.
-    pub fn find(&mut self, public: &[u8; 32]) -> Result<Connection, Failure> {
+    pub(crate) fn find(&mut self, public: &[u8; 32]) -> Result<Connection, Failure> {
         let was_running = self.context.is_some();
         let found = self.search(public);
         match found.is_err() && was_running && self.end_if_unused() {
@@ -131,7 +131,7 @@ impl Module {
 
     /// Has the token with this key check the PIN. That ends the token's login: if the PIN is right, its
     /// users share the new one, and otherwise they have none.
-    pub fn log_in(
+    pub(crate) fn log_in(
         &mut self,
         user: User,
         public: &[u8; 32],
@@ -157,7 +157,7 @@ impl Module {
     }
 
     /// The token to which this user is logged in.
-    pub fn login_of(&self, user: User) -> Option<&Connection> {
+    pub(crate) fn login_of(&self, user: User) -> Option<&Connection> {
         let login = self.logins.iter().find(|login| login.users.contains(&user));
         login.map(|login| &login.token)
     }
@@ -171,7 +171,7 @@ impl Module {
 
     /// Ends the module, unless one of its tokens is logged in: some modules notice only at their next start
     /// that a token was plugged in. Returns whether it has ended.
-    pub fn end_if_unused(&mut self) -> bool {
+    pub(crate) fn end_if_unused(&mut self) -> bool {
         let is_alive = |login: &Login| login.token.session.get_session_info().is_ok();
         self.logins.retain(is_alive);
         if !self.logins.is_empty() {
@@ -217,12 +217,12 @@ impl Connection {
     }
 
     /// Another session with the same token, and so with the same login.
-    pub fn beside(&self) -> Result<Connection, Failure> {
+    pub(crate) fn beside(&self) -> Result<Connection, Failure> {
         Connection::open(&self.context, self.slot).map_err(|error| token_error(&error))
     }
 
     /// Whether the program has to give the token a PIN.
-    pub fn needs_pin(&self) -> bool {
+    pub(crate) fn needs_pin(&self) -> bool {
         (self.about.login_required() || self.about.user_pin_initialized()) && !self.has_keypad()
     }
 
@@ -231,7 +231,7 @@ impl Connection {
     }
 
     /// Gives the token the PIN, or lets it ask on its keypad.
-    pub fn present(&self, of: UserType, pin: &str) -> Result<(), Failure> {
+    pub(crate) fn present(&self, of: UserType, pin: &str) -> Result<(), Failure> {
         let typed = AuthPin::from(pin.to_owned());
         let typed = Some(&typed).filter(|_| !self.has_keypad());
         self.session.login(of, typed).map_err(|error| {

@@ -123,15 +123,8 @@ fn add(counter: &v1::OrderCounter, act: &v1::AuthorityAct) -> v1::OrderCounter {
     counter
 }
 
-/// Computes an authority's counters from its acts, by UTC day and reason, as the map has them.
+/// Computes an authority's counters from its acts, by day and reason. With UTC days, they equal those in the map.
 pub fn tally<'a>(
-    acts: impl IntoIterator<Item = &'a v1::AuthorityAct>,
-) -> BTreeMap<(u64, String), v1::OrderCounter> {
-    tally_by(acts, |time_ms| time_ms / DAY_MS)
-}
-
-/// Like [`tally`], with the days of another time zone.
-pub fn tally_by<'a>(
     acts: impl IntoIterator<Item = &'a v1::AuthorityAct>,
     day_of: impl Fn(u64) -> u64,
 ) -> BTreeMap<(u64, String), v1::OrderCounter> {
@@ -174,7 +167,10 @@ pub fn nothing() -> v1::AuthorityLog {
 }
 
 /// The log of `authority` in the map.
-pub fn log_of(state: &dyn StateRead, authority: &[u8]) -> Result<v1::AuthorityLog, StateError> {
+pub(crate) fn log_of(
+    state: &dyn StateRead,
+    authority: &[u8],
+) -> Result<v1::AuthorityLog, StateError> {
     let log = map::message(state, ACTS_OF_NAMESPACE, authority)?;
     Ok(log.unwrap_or_else(nothing))
 }
@@ -242,17 +238,6 @@ pub fn window(
     let first = first_since(state, authority, size, from_ms)?;
     let end = first_since(state, authority, size, to_ms.max(from_ms))?;
     Ok(first.saturating_sub(1)..size.min(end.saturating_add(1)))
-}
-
-/// All acts of `authority` from `from_ms` (included) to `to_ms` (excluded), with a proof that none
-/// is missing.
-pub fn prove_window(
-    state: &dyn StateRead,
-    authority: &[u8],
-    from_ms: u64,
-    to_ms: u64,
-) -> Result<v1::ActRange, LogError> {
-    prove(state, authority, window(state, authority, from_ms, to_ms)?)
 }
 
 /// Why a proof does not show all acts of a period.
@@ -335,4 +320,16 @@ pub fn verify_window<'a>(
     let from = acts.partition_point(|act| act.timestamp_ms < from_ms);
     let to = acts.partition_point(|act| act.timestamp_ms < to_ms);
     Ok(&acts[from..to.max(from)])
+}
+
+/// All acts of `authority` from `from_ms` (included) to `to_ms` (excluded), with a proof that none
+/// is missing.
+#[cfg(test)]
+pub(crate) fn prove_window(
+    state: &dyn StateRead,
+    authority: &[u8],
+    from_ms: u64,
+    to_ms: u64,
+) -> Result<v1::ActRange, LogError> {
+    prove(state, authority, window(state, authority, from_ms, to_ms)?)
 }

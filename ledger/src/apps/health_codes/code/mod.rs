@@ -62,7 +62,7 @@ pub fn mandate_key(authority: &[u8], region: &str) -> Vec<u8> {
 
 /// The key of a counter: authority's public key (32) ‖ UTC day, counted from 1970 (8, big-endian) ‖
 /// reason.
-pub fn counter_key(authority: &[u8], day: u64, reason: &str) -> Vec<u8> {
+pub(crate) fn counter_key(authority: &[u8], day: u64, reason: &str) -> Vec<u8> {
     [authority, &day.to_be_bytes(), reason.as_bytes()].concat()
 }
 

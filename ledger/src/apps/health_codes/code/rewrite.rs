@@ -25,7 +25,7 @@ use crate::runtime::ctx::Ctx;
 
 /// The map's namespace of the rewrite. The key is empty, and the value is the number of leaves that are
 /// left (8, big-endian). A ledger that began with edition 5 or later has none.
-pub const NAMESPACE: &str = "rewrite";
+pub(crate) const NAMESPACE: &str = "rewrite";
 /// The most leaves that one block looks at. Their bodies are not read.
 pub const LEAVES_PER_BLOCK: u64 = 1_024;
 

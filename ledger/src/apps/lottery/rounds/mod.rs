@@ -102,7 +102,7 @@ pub fn draw(seed: &Hash, rules: &v1::LotteryOpen, entrants: &Entrants) -> Vec<Ro
 
 /// The way of one row through a draw.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Way {
+pub(crate) struct Way {
     /// The tiers that the row entered, in order. It has its rank in the last one.
     pub tiers: Vec<u32>,
     /// Whether it was drawn in the last one.

@@ -44,7 +44,7 @@ use crate::runtime::rule::AuthenticatedEntry;
 /// The most choices of one entry: people have to read them.
 pub const MAX_CHOICES: usize = 100;
 /// The most choices that are recorded for one row, apart from a renunciation. Its proof lists them.
-pub const MAX_RECORDED_CHOICES: usize = 16;
+pub(crate) const MAX_RECORDED_CHOICES: usize = 16;
 /// Ranks in one read.
 const RANKS_PER_READ: usize = 256;
 

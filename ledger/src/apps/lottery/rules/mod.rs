@@ -37,21 +37,30 @@ use crate::runtime::rule::{AuthenticatedEntry, Kind, decoded, kind, no_approvals
 
 pub use crate::runtime::roster_tags::MAX_LOTTERY_ROWS;
 pub(crate) use blocks::block_wanted_at;
-pub use choices::{MAX_CHOICES, MAX_RECORDED_CHOICES};
+pub use choices::MAX_CHOICES;
+#[cfg(test)]
+pub(crate) use choices::MAX_RECORDED_CHOICES;
 pub(crate) use listing::list_earlier;
-pub use objections::{CONTESTABLE, MAX_OBJECTION_ROWS};
-pub use open::{
-    MAX_ATTEMPTS, MAX_BATCH_ROWS, MAX_CHOOSERS, MAX_CONTRIBUTORS, MAX_TICKETS, MAX_TIERS,
-    MAX_UNITS, RulesError, check_closed, check_rules,
-};
-pub use other_draws::MAX_NAMED_DRAWS;
+pub use objections::CONTESTABLE;
+pub(crate) use open::MAX_ATTEMPTS;
+#[cfg(test)]
+pub(crate) use open::MAX_CHOOSERS;
+pub use open::{MAX_CONTRIBUTORS, MAX_TICKETS, MAX_TIERS, RulesError, check_closed, check_rules};
+#[cfg(test)]
+pub(crate) use other_draws::MAX_NAMED_DRAWS;
 pub(crate) use periods::{confirm_periods, postpone, put_unconfirmed};
 pub use places::MAX_PROMOTED;
 pub(crate) use rebuild::{rebuild_indexes, rebuild_voided};
 pub use redemption::{Freshness, SIGNATURE_AHEAD_MS, SIGNATURE_LIFETIME_MS, freshness};
 pub use roster::{MAX_CORRECTIONS, MAX_REMOVED};
-pub use seeding::{MAX_CONTRIBUTING, MAX_DICE, note_certificate};
-pub use standing::{MAX_STANDING, MAX_STANDING_ROWS};
+#[cfg(test)]
+pub(crate) use seeding::MAX_CONTRIBUTING;
+pub use seeding::MAX_DICE;
+pub(crate) use seeding::note_certificate;
+#[cfg(test)]
+pub(crate) use standing::MAX_STANDING;
+#[cfg(test)]
+pub(crate) use standing::MAX_STANDING_ROWS;
 pub use void::UNDER_WAY;
 
 /// The kinds of entries about lotteries.

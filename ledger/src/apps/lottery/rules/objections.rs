@@ -30,7 +30,7 @@ use crate::runtime::ctx::Ctx;
 use crate::runtime::rule::AuthenticatedEntry;
 
 /// The most rows of one objection: each changes the map, and people have to read the list.
-pub const MAX_OBJECTION_ROWS: usize = 1_000;
+pub(crate) const MAX_OBJECTION_ROWS: usize = 1_000;
 /// The stages in which objections and rulings are possible.
 pub const CONTESTABLE: [LotteryStage; 5] = [
     LotteryStage::Frozen,

@@ -31,13 +31,13 @@ pub const MAX_CONTRIBUTORS: usize = 16;
 /// Tickets of one lottery: about a second of hashing inside one block.
 pub const MAX_TICKETS: u64 = 8_000_000;
 /// Winners in one batch: 80 KiB an entry.
-pub const MAX_BATCH_ROWS: u32 = 10_000;
+pub(crate) const MAX_BATCH_ROWS: u32 = 10_000;
 /// The most winners that choose in order. A node reads their whole order for the proof of one.
-pub const MAX_CHOOSERS: u32 = 100_000;
+pub(crate) const MAX_CHOOSERS: u32 = 100_000;
 /// The most units on a lottery's list: one block writes all of them into the map.
-pub const MAX_UNITS: usize = 10_000;
+pub(crate) const MAX_UNITS: usize = 10_000;
 /// The most attempts of one lottery.
-pub const MAX_ATTEMPTS: u32 = 16;
+pub(crate) const MAX_ATTEMPTS: u32 = 16;
 
 const SECOND_MS: u64 = 1_000;
 const DAY_MS: u64 = 86_400_000;

@@ -18,7 +18,7 @@ use crate::hash::Hash;
 use crate::runtime::ctx::Ctx;
 
 /// The most draws that a list names. Every applicant's proof contains it.
-pub const MAX_NAMED_DRAWS: usize = MAX_NAMED;
+pub(crate) const MAX_NAMED_DRAWS: usize = MAX_NAMED;
 
 pub(super) fn change_uncertified(
     ctx: &mut Ctx<'_, '_>,

@@ -29,7 +29,7 @@ use crate::runtime::rule::AuthenticatedEntry;
 pub const MAX_DICE: usize = 32;
 /// The most lotteries whose close waits for a certificate. Every certificate checks all of them,
 /// and their list is written again with each change.
-pub const MAX_CONTRIBUTING: usize = 1_000;
+pub(crate) const MAX_CONTRIBUTING: usize = 1_000;
 
 pub(super) fn dice(
     ctx: &mut Ctx<'_, '_>,
@@ -188,7 +188,7 @@ pub(super) fn contribution(
 /// cosignatures.
 ///
 /// It may prove the close of lotteries that wait for it ([`close::shown_by`]).
-pub fn note_certificate(
+pub(crate) fn note_certificate(
     ctx: &mut Ctx<'_, '_>,
     header_timestamp_ms: u64,
     cosigned_by_ms: u64,

@@ -20,10 +20,10 @@ use crate::runtime::ctx::Ctx;
 
 /// The most objections that hold beyond an attempt. Each new one writes their list again, and a void
 /// reads all of them. One objection can name many rows.
-pub const MAX_STANDING: usize = 1_000;
+pub(crate) const MAX_STANDING: usize = 1_000;
 /// The most rows in these objections: a void writes the state of each one's prize, in one block. If more
 /// rows are wrong, so is the attempt as a whole.
-pub const MAX_STANDING_ROWS: u64 = 10_000;
+pub(crate) const MAX_STANDING_ROWS: u64 = 10_000;
 
 /// The objections that hold beyond the current attempt.
 pub(super) fn list(ctx: &Ctx<'_, '_>, id: &Hash) -> Result<v1::StandingObjections, StateError> {

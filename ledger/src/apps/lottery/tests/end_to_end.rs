@@ -19,14 +19,14 @@ use crate::testing::{
     private_beacon, public,
 };
 
-pub const SHOP: u8 = 120;
+pub(crate) const SHOP: u8 = 120;
 pub(super) const BEACON: u8 = 50;
 const ROWS: u32 = 6;
 const MARGIN: u64 = 20_000;
 /// Families on the first list of the housing draw.
 const FAMILIES: u32 = 8;
 /// The family that a correction removes from it.
-pub const REMOVED: u32 = 1;
+pub(crate) const REMOVED: u32 = 1;
 const NOTICE: u64 = 3 * 86_400_000;
 const HEARING: u64 = 60_000;
 
@@ -116,14 +116,14 @@ pub(super) fn housing_rules(chain: &Chain) -> v1::LotteryOpen {
     }
 }
 
-pub const SALT: [u8; 32] = [77; 32];
+pub(crate) const SALT: [u8; 32] = [77; 32];
 
-pub fn identity(serial: u64) -> String {
+pub(crate) fn identity(serial: u64) -> String {
     format!("member {serial}")
 }
 
 /// The number of the key that holds the row of `serial`.
-pub fn holder(serial: u64) -> u8 {
+pub(crate) fn holder(serial: u64) -> u8 {
     serial as u8 + 200
 }
 
@@ -167,7 +167,7 @@ impl Lottery {
         self.ledger.submit(entry)
     }
 
-    pub fn state(&self) -> v1::LotteryState {
+    pub(crate) fn state(&self) -> v1::LotteryState {
         self.ledger.map(NAMESPACE, &self.id.0).unwrap()
     }
 
@@ -293,11 +293,11 @@ impl Lottery {
         self.record_round().unwrap();
     }
 
-    pub fn ranking(&self) -> Vec<u64> {
+    pub(crate) fn ranking(&self) -> Vec<u64> {
         self.ranking_of(0)
     }
 
-    pub fn ranking_of(&self, tier: u32) -> Vec<u64> {
+    pub(crate) fn ranking_of(&self, tier: u32) -> Vec<u64> {
         let attempt = self.state().attempt;
         index::ranking_slice(&self.ledger.state, &self.id, attempt, tier, 0, 10).unwrap()
     }
@@ -329,12 +329,12 @@ impl Lottery {
     }
 
     /// One whose first attempt was voided and whose second one is certified.
-    pub fn whole() -> Self {
+    pub(crate) fn whole() -> Self {
         Self::whole_in(1)
     }
 
     /// The same on a ledger that begins with this edition of the rules.
-    pub fn whole_in(edition: u32) -> Self {
+    pub(crate) fn whole_in(edition: u32) -> Self {
         let mut lottery = Self::contributing(edition);
         let round_ms = lottery.round_ms();
         lottery.certified(round_ms, round_ms + 11);
@@ -347,7 +347,7 @@ impl Lottery {
 
     /// A certified housing draw under edition 4 of the rules. The list was corrected, applicants called
     /// digits, and winners chose flats in the drawn order. The last one did not come.
-    pub fn housing() -> Self {
+    pub(crate) fn housing() -> Self {
         let chain = chain(4);
         let rules = housing_rules(&chain);
         let mut lottery = Self::open(chain, &rules);
@@ -435,7 +435,7 @@ impl Lottery {
     }
 
     /// What the shop hands in for the holder of `serial`.
-    pub fn redemption(&self, serial: u64, signed_at_ms: u64) -> v1::Redemption {
+    pub(crate) fn redemption(&self, serial: u64, signed_at_ms: u64) -> v1::Redemption {
         let tree = TreeId::roster(&self.id);
         let leaf = |serial: u64| Some(row(serial as u32).leaf_hash());
         let state = &self.ledger.state;

@@ -31,9 +31,9 @@ use crate::hash::{Domain, Hash};
 static CHECK: Domain = Domain::new("cairn v1 pass");
 
 /// The first byte. Another layout gets another.
-pub const VERSION: u8 = 1;
+pub(crate) const VERSION: u8 = 1;
 /// The longest pass: its text fills the largest QR code of level L, 4,296 characters.
-pub const MAX_LEN: usize = 2_856;
+pub(crate) const MAX_LEN: usize = 2_856;
 /// Length of the hash at the end. It misses one damaged pass in four thousand million.
 const CHECK_LEN: usize = 4;
 
@@ -131,7 +131,7 @@ impl Pass {
     }
 
     /// The pass that has these bytes.
-    pub fn from_bytes(bytes: &[u8]) -> Result<Pass, DecodeError> {
+    pub(crate) fn from_bytes(bytes: &[u8]) -> Result<Pass, DecodeError> {
         if bytes.len() > MAX_LEN {
             return Err(DecodeError::TooLong(bytes.len()));
         }

@@ -21,7 +21,7 @@ use crate::verify::health_codes::trust::{EpochEnd, Position, TrustedLedger};
 use crate::verify::rollback;
 
 /// The most cached certificates per ledger. Gates mostly see those of the last minutes.
-pub const MAX_WARM: usize = 256;
+pub(crate) const MAX_WARM: usize = 256;
 
 /// Why the certificate of a pass does not count.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -111,6 +111,12 @@ pub struct Certified {
 }
 
 impl Certified {
+    /// The hash of its header.
+    #[cfg(test)]
+    pub(crate) fn header_hash(&self) -> Hash {
+        self.position.hash
+    }
+
     fn of(certificate: &CertifiedCheckpoint) -> Certified {
         Certified {
             position: Position::of(certificate),
@@ -122,11 +128,6 @@ impl Certified {
     /// The height of the certified block.
     pub fn height(&self) -> u64 {
         self.position.height
-    }
-
-    /// The hash of its header.
-    pub fn header_hash(&self) -> Hash {
-        self.position.hash
     }
 }
 

@@ -26,7 +26,9 @@ use crate::governance::epochs::{EpochError, Epochs};
 use crate::hash::Hash;
 use crate::verify::{self, VerifyError};
 
-pub use bytes::{DecodeError, MAX_LEN, VERSION};
+#[cfg(test)]
+pub(crate) use self::bytes::{MAX_LEN, VERSION};
+pub use bytes::DecodeError;
 pub use keyboard::has_other_layout;
 
 /// The prefix of a pass' text, by which scanners recognise it.

@@ -17,16 +17,16 @@ use crate::hash::{self, Hash};
 use crate::testing::{self, MEMBERS, START, certificate, public};
 use crate::verify::health_codes::trust::Trust;
 
-pub const HOUR: u64 = 3_600_000;
-pub const DAY: u64 = 24 * HOUR;
+pub(crate) const HOUR: u64 = 3_600_000;
+pub(crate) const DAY: u64 = 24 * HOUR;
 /// When the passes of these tests are shown, unless said otherwise.
-pub const NOW: u64 = START + 10 * DAY;
-pub const SALT: [u8; 32] = [77; 32];
-pub const ID_CARD: &str = "11010519491231002X";
+pub(crate) const NOW: u64 = START + 10 * DAY;
+pub(crate) const SALT: [u8; 32] = [77; 32];
+pub(crate) const ID_CARD: &str = "11010519491231002X";
 
 /// A ledger.
 #[derive(Debug, Clone)]
-pub struct City {
+pub(crate) struct City {
     pub chain: Chain,
     pub changes: Vec<v1::EpochChange>,
     pub height: u64,
@@ -37,12 +37,12 @@ pub struct City {
     root: Hash,
 }
 
-pub fn code_of(n: u32) -> Hash {
+pub(crate) fn code_of(n: u32) -> Hash {
     hash::plain(&n.to_be_bytes())
 }
 
 /// Green since the start, for 90 days, of an order, with a holder.
-pub fn green() -> v1::CodeState {
+pub(crate) fn green() -> v1::CodeState {
     v1::CodeState {
         status: CodeStatus::Green.into(),
         sequence: 2,
@@ -58,7 +58,7 @@ pub fn green() -> v1::CodeState {
 
 impl City {
     /// With the codes 0 to 999, all green.
-    pub fn new(name: &str) -> City {
+    pub(crate) fn new(name: &str) -> City {
         let genesis = v1::Genesis {
             name: name.to_owned(),
             ..testing::genesis()
@@ -77,7 +77,7 @@ impl City {
         city
     }
 
-    pub fn put(&mut self, states: impl IntoIterator<Item = (Hash, v1::CodeState)>) {
+    pub(crate) fn put(&mut self, states: impl IntoIterator<Item = (Hash, v1::CodeState)>) {
         let pairs = states.into_iter().map(|(code, state)| {
             let key = map::map_key(code::NAMESPACE, code.as_bytes());
             (key, canonical::encode(&state))
@@ -86,7 +86,7 @@ impl City {
     }
 
     /// `region` refuses to recognise an order of the ledger `chain_id`; the proof of that.
-    pub fn reject(
+    pub(crate) fn reject(
         &mut self,
         region: &str,
         chain_id: &Hash,
@@ -109,7 +109,7 @@ impl City {
     }
 
     /// Writes any state under a key; the proof of it, as a trust file has it.
-    pub fn prove(
+    pub(crate) fn prove(
         &mut self,
         namespace: &str,
         key: &[u8],
@@ -132,7 +132,7 @@ impl City {
     }
 
     /// The header of the next block.
-    pub fn header(&mut self, timestamp_ms: u64) -> v1::Header {
+    pub(crate) fn header(&mut self, timestamp_ms: u64) -> v1::Header {
         self.height += 1;
         let members_hash = chain::members_hash(&self.members).to_bytes();
         let at = |what: u64| hash::plain(&[what, self.height].map(u64::to_be_bytes).concat());
@@ -156,20 +156,20 @@ impl City {
     }
 
     /// A header cosigned by these keys at these times.
-    pub fn certify(&self, header: &v1::Header, signers: &[(u8, u64)]) -> v1::Checkpoint {
+    pub(crate) fn certify(&self, header: &v1::Header, signers: &[(u8, u64)]) -> v1::Checkpoint {
         let bytes = canonical::encode(header);
         certificate(&self.chain.id, bytes, signers.iter().copied())
     }
 
     /// The next checkpoint, cosigned by all at `at_ms`.
-    pub fn checkpoint(&mut self, at_ms: u64) -> v1::Checkpoint {
+    pub(crate) fn checkpoint(&mut self, at_ms: u64) -> v1::Checkpoint {
         let header = self.header(at_ms);
         let signers: Vec<_> = self.keys.iter().map(|key| (*key, at_ms)).collect();
         self.certify(&header, &signers)
     }
 
     /// The member at `place` gets a new key.
-    pub fn rotate(&mut self, place: usize, key: u8, at_ms: u64) {
+    pub(crate) fn rotate(&mut self, place: usize, key: u8, at_ms: u64) {
         let mut next = self.members.clone();
         next.members[place].cosign_key = public(key);
         self.change(next, at_ms);
@@ -177,7 +177,7 @@ impl City {
     }
 
     /// The members set or clear `detect_only` in their policy.
-    pub fn set_detect_only(&mut self, detect_only: bool, at_ms: u64) {
+    pub(crate) fn set_detect_only(&mut self, detect_only: bool, at_ms: u64) {
         let mut next = self.members.clone();
         next.policy.as_mut().unwrap().detect_only = detect_only;
         self.change(next, at_ms);
@@ -196,7 +196,7 @@ impl City {
         self.members = next;
     }
 
-    pub fn receipt(&self, code: &Hash, checkpoint: &v1::Checkpoint) -> v1::MapReceipt {
+    pub(crate) fn receipt(&self, code: &Hash, checkpoint: &v1::Checkpoint) -> v1::MapReceipt {
         self.map_receipt(code::NAMESPACE, code.as_bytes(), checkpoint)
     }
 
@@ -219,12 +219,12 @@ impl City {
         }
     }
 
-    pub fn pass(&self, code: &Hash, checkpoint: &v1::Checkpoint) -> Pass {
+    pub(crate) fn pass(&self, code: &Hash, checkpoint: &v1::Checkpoint) -> Pass {
         Pass::of_receipt(&self.chain, &self.receipt(code, checkpoint)).unwrap()
     }
 
     /// The pass of a code with this state, the latest at `at_ms`.
-    pub fn pass_of(&mut self, state: v1::CodeState, at_ms: u64) -> Pass {
+    pub(crate) fn pass_of(&mut self, state: v1::CodeState, at_ms: u64) -> Pass {
         let code = code_of(0);
         self.put([(code, state)]);
         let checkpoint = self.checkpoint(at_ms);
@@ -232,7 +232,7 @@ impl City {
     }
 
     /// What a trust file says of this ledger.
-    pub fn trusted(&self, checkpoint: &v1::Checkpoint) -> v1::TrustedLedger {
+    pub(crate) fn trusted(&self, checkpoint: &v1::Checkpoint) -> v1::TrustedLedger {
         v1::TrustedLedger {
             genesis: self.chain.bytes.clone(),
             epoch_changes: self.changes.clone(),
@@ -241,13 +241,13 @@ impl City {
     }
 
     /// A trust file of this ledger alone, made at `at_ms`, for 30 days.
-    pub fn trust(&mut self, at_ms: u64) -> Trust {
+    pub(crate) fn trust(&mut self, at_ms: u64) -> Trust {
         let checkpoint = self.checkpoint(at_ms);
         Trust::of(file([self.trusted(&checkpoint)], at_ms + 30 * DAY)).unwrap()
     }
 }
 
-pub fn file(
+pub(crate) fn file(
     ledgers: impl IntoIterator<Item = v1::TrustedLedger>,
     not_after_ms: u64,
 ) -> v1::TrustFile {

@@ -45,7 +45,7 @@ const FILE_LABEL: &str = "CAIRN TRUST";
 /// The label of a second block. Trust files have it since 0.1.3, and those of earlier releases have only the first.
 const SUPPLEMENT_LABEL: &str = "CAIRN TRUST SUPPLEMENT";
 /// Ledgers in one file: each takes a few kilobytes, and a pass names its own by four bytes.
-pub const MAX_LEDGERS: usize = 64;
+pub(crate) const MAX_LEDGERS: usize = 64;
 /// The longest validity of a file after its newest checkpoint. It is long enough for gates that are
 /// updated once a year, and limits how long former members could sign passes for a gate with an old
 /// file.
@@ -312,6 +312,12 @@ pub struct Trust {
 }
 
 impl Trust {
+    /// As it travels.
+    #[cfg(test)]
+    pub(crate) fn file(&self) -> &v1::TrustFile {
+        &self.file
+    }
+
     /// Believes what the file proves.
     pub fn of(file: v1::TrustFile) -> Result<Trust, TrustError> {
         Trust::supplemented(file, v1::TrustSupplement::default())
@@ -425,11 +431,6 @@ impl Trust {
     fn proofs(&self) -> impl Iterator<Item = &v1::MapReceipt> {
         let named = self.file.rejections.iter().chain(&self.file.recognitions);
         named.chain(&self.supplement.recognitions)
-    }
-
-    /// As it travels.
-    pub fn file(&self) -> &v1::TrustFile {
-        &self.file
     }
 }
 

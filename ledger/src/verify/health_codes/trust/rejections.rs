@@ -57,7 +57,7 @@ pub struct Rejections {
 
 impl Rejections {
     /// The regions that refuse to recognise this order.
-    pub fn of(&self, chain_id: &Hash, order_id: &Hash) -> Option<&BTreeSet<String>> {
+    pub(crate) fn of(&self, chain_id: &Hash, order_id: &Hash) -> Option<&BTreeSet<String>> {
         self.regions.get(&(*chain_id, *order_id))
     }
 

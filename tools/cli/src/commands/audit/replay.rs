@@ -37,7 +37,7 @@ pub async fn run(
     };
     let work = || async {
         let state = TemporaryState::new()?;
-        replay::replay_into(state, &session, newest.clone(), until, &bodies, &counter).await
+        replay::replay(state, &session, newest.clone(), until, &bodies, &counter).await
     };
     let replayed = session.with_each_node(work).await;
     counter.bar.finish();

@@ -80,13 +80,8 @@ impl Csv {
         format!("\u{feff}{header}")
     }
 
-    /// The line of an entry.
-    pub fn row(self, found: &Found) -> String {
-        self.row_of(found, &Value::Null)
-    }
-
     /// The line of an entry with the facts of its value, which are null if it puts none.
-    pub fn row_of(self, found: &Found, value: &Value) -> String {
+    pub fn row(self, found: &Found, value: &Value) -> String {
         let approvers = |of: fn(&Signer) -> String| {
             let all: Vec<String> = found.approvers.iter().map(of).collect();
             all.join(", ")

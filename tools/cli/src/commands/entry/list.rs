@@ -212,7 +212,7 @@ impl List {
                 has_values |= facts.iter().any(|value| !value.is_null());
                 for (found, value) in waiting.drain(..).zip(facts) {
                     match self.format {
-                        Some(Export::Csv) => lines.text(&csv.row_of(&found, &value)),
+                        Some(Export::Csv) => lines.text(&csv.row(&found, &value)),
                         Some(Export::Jsonl) => {
                             lines.json(&Listed::of(&found, self.with_body, value))
                         }

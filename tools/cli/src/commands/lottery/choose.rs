@@ -114,7 +114,9 @@ impl Choose {
                 let row = RowName::Number(number);
                 let choice = Choice::checked(row, ChoiceResult::Chosen, &unit)?;
                 if let Some(offer) = &offer {
-                    offer.check(&choice).map_err(Failure::failed)?;
+                    offer
+                        .check(&choice)
+                        .map_err(|what| what.into_failure(Failure::failed))?;
                 }
                 vec![choice]
             }

@@ -184,7 +184,7 @@ async fn compose(
     };
     let organiser = key_file::author(key)?;
     let read_offer = |units: &Path| Offer::read(&args.workbook.warning(units, Offer::headed));
-    let rules = open::read_rules_with(session, path, read_offer).await?;
+    let rules = open::read_rules(session, path, read_offer).await?;
     open::expect_intended(session, &rules, &args.intents()).await?;
     let (kind, body) = (EntryKind::LotteryOpen, canonical::encode(&rules));
     let chain = &session.chain;

@@ -121,7 +121,7 @@ pub async fn run(global: &Global, args: Issue) -> Result<(), Failure> {
         lottery: state,
         proofs: session.as_ref().filter(|_| args.with_proof),
         written: &|file, path| match &sheets {
-            Some(sheets) => sheets.write(file, path),
+            Some(sheets) => sheets.write("", file, path),
             None => Ok(()),
         },
     };

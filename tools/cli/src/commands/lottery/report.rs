@@ -9,7 +9,7 @@ use cairn_client::file;
 use cairn_ledger::apps::lottery::journey::is_test_draw;
 use cairn_ledger::apps::lottery::others::omits_concurrent;
 use cairn_ledger::hash;
-use cairn_office::lottery::report::{self, Form, html_in};
+use cairn_office::lottery::report::{self, Form, html};
 use clap::{Args, ValueEnum};
 
 use super::assurance;
@@ -77,8 +77,8 @@ pub async fn run(global: &Global, args: Report) -> Result<(), Failure> {
     let history = History::of(&chain, &record)?;
     let page = args.page.as_deref();
     let text = match args.part {
-        Some(part) => report::part_in(form, part.into(), &chain, &record, &history, page)?,
-        None => html_in(form, &chain, &record, &history, page)?,
+        Some(part) => report::part(form, part.into(), &chain, &record, &history, page)?,
+        None => html(form, &chain, &record, &history, page)?,
     };
     #[expect(
         clippy::disallowed_methods,

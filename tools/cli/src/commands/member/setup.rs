@@ -225,8 +225,7 @@ pub async fn init(global: &Global, init: Init) -> Result<(), Failure> {
         grpc: init.grpc,
         data: init.data,
     };
-    let (card, authors) =
-        setup::init_with_authors(member, &init.author, joining.as_ref(), &init.out)?;
+    let (card, authors) = setup::init(member, &init.author, joining.as_ref(), &init.out)?;
     more.authors = authors;
     if init.newcomer {
         more.card_spoken = card_digits(&init.out)?;

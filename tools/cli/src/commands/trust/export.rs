@@ -74,7 +74,7 @@ pub async fn run(global: &Global, args: Export) -> Result<(), Failure> {
         with: args.with,
         rejections: args.rejections,
     };
-    let next = trust::export_with(
+    let next = trust::export(
         &session,
         &what,
         &args.recognitions,

@@ -24,7 +24,7 @@ pub(super) struct Reporter<'a> {
 
 impl Reporter<'_> {
     /// Reports what a block recorded.
-    pub fn report(
+    pub(crate) fn report(
         &self,
         header: &v1::Header,
         (event_type, about): (EventType, &str),
@@ -52,46 +52,46 @@ pub(super) struct Act<'a> {
 }
 
 impl Act<'_> {
-    pub fn db(&self) -> &Connection {
+    pub(crate) fn db(&self) -> &Connection {
         self.reporter.db
     }
 
     /// The body, unless it is withheld.
-    pub fn body<M: Message + Default>(&self) -> Option<M> {
+    pub(crate) fn body<M: Message + Default>(&self) -> Option<M> {
         let body = &self.entry.signed.body;
         M::decode(body.clone()).ok().filter(|_| !body.is_empty())
     }
 
     /// The body, unless it is restricted: events go to programs that are not auditors.
-    pub fn public_body<M: Message + Default>(&self) -> Option<M> {
+    pub(crate) fn public_body<M: Message + Default>(&self) -> Option<M> {
         self.body().filter(|_| self.is_public())
     }
 
-    pub fn has_all_events(&self) -> bool {
+    pub(crate) fn has_all_events(&self) -> bool {
         self.header.rules_version >= FIRST_EDITION_WITH_ALL_EVENTS
     }
 
-    pub fn is_public(&self) -> bool {
+    pub(crate) fn is_public(&self) -> bool {
         match self.entry.envelope.visibility() {
             v1::Visibility::Public => self.entry.outcome.rejected == 0,
             _ => false,
         }
     }
 
-    pub fn subject(&self) -> String {
+    pub(crate) fn subject(&self) -> String {
         hex::encode(&self.entry.envelope.subject)
     }
 
-    pub fn time(&self) -> String {
+    pub(crate) fn time(&self) -> String {
         timestamp(self.header.timestamp_ms)
     }
 
-    pub fn name_of(&self, id: &str) -> Result<String> {
+    pub(crate) fn name_of(&self, id: &str) -> Result<String> {
         read::name_of(self.db(), id)
     }
 
     /// Reports the entry, with its body if that is public.
-    pub fn report_with_body(&self, event_type: EventType, message: String) -> Result<()> {
+    pub(crate) fn report_with_body(&self, event_type: EventType, message: String) -> Result<()> {
         let body = body_json(self.entry.envelope.kind(), &self.entry.signed.body);
         let body = body.filter(|_| self.is_public());
         let body = body.and_then(|body| serde_json::from_str::<Value>(&body).ok());
@@ -99,12 +99,17 @@ impl Act<'_> {
     }
 
     /// Reports the entry. `details` is an object, to which the entry's own keys are added.
-    pub fn report(&self, event_type: EventType, message: String, details: Value) -> Result<()> {
+    pub(crate) fn report(
+        &self,
+        event_type: EventType,
+        message: String,
+        details: Value,
+    ) -> Result<()> {
         self.report_part(event_type, "", message, details)
     }
 
     /// Like [`Act::report`], for one of several events of one type, which `part` tells apart.
-    pub fn report_part(
+    pub(crate) fn report_part(
         &self,
         event_type: EventType,
         part: &str,

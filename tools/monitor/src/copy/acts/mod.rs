@@ -53,7 +53,7 @@ pub(super) struct Acts<'a> {
 }
 
 impl<'a> Acts<'a> {
-    pub fn new(db: &'a Connection, chain: &'a Chain, config: &'a Config) -> Acts<'a> {
+    pub(crate) fn new(db: &'a Connection, chain: &'a Chain, config: &'a Config) -> Acts<'a> {
         Acts {
             reporter: Reporter { db, chain, config },
             busy_days: BTreeMap::new(),
@@ -61,17 +61,17 @@ impl<'a> Acts<'a> {
     }
 
     /// Takes the first block of an epoch.
-    pub fn epoch(&self, header: &v1::Header, epochs: &Epochs) -> Result<()> {
+    pub(crate) fn epoch(&self, header: &v1::Header, epochs: &Epochs) -> Result<()> {
         governance::restart(&self.reporter, header, epochs)
     }
 
     /// Takes a block before its entries. `state` is the one before it, if it is replayed.
-    pub fn block(&self, header: &v1::Header, state: Option<&dyn StateRead>) -> Result<()> {
+    pub(crate) fn block(&self, header: &v1::Header, state: Option<&dyn StateRead>) -> Result<()> {
         expiry::report(&self.reporter, header, state)
     }
 
     /// Takes an entry whose row was written, with the details of its outcome if it was replayed.
-    pub fn entry(
+    pub(crate) fn entry(
         &mut self,
         header: &v1::Header,
         (entry, details): (&BlockEntry, Option<&String>),
@@ -110,7 +110,7 @@ impl<'a> Acts<'a> {
     }
 
     /// Reports what depends on all entries together.
-    pub fn finish(self) -> Result<()> {
+    pub(crate) fn finish(self) -> Result<()> {
         for (day, header) in &self.busy_days {
             orders::unusual_day(&self.reporter, day, header)?;
         }

@@ -13,15 +13,15 @@ use tokio::sync::watch;
 
 use super::{START, START_MS};
 
-pub const ROBOTS: [&str; 4] = ["dingtalk", "wecom", "feishu", "slack"];
+pub(crate) const ROBOTS: [&str; 4] = ["dingtalk", "wecom", "feishu", "slack"];
 /// The robots refuse a text with this word, as they do one with a link.
-pub const FORBIDDEN: &str = "f0b1dde4";
+pub(crate) const FORBIDDEN: &str = "f0b1dde4";
 
 /// The status with further headers, and the body.
 type Answer = (&'static str, String);
 
 #[derive(Default)]
-pub struct State {
+pub(crate) struct State {
     /// When each request came.
     pub requests: Vec<u64>,
     /// The texts that it has shown, or the events that it has taken.
@@ -39,7 +39,7 @@ pub struct State {
     pub crashes: bool,
 }
 
-pub struct Robot {
+pub(crate) struct Robot {
     pub url: String,
     format: &'static str,
     state: Arc<Mutex<State>>,
@@ -47,7 +47,7 @@ pub struct Robot {
 }
 
 impl Robot {
-    pub fn start(format: &'static str) -> Robot {
+    pub(crate) fn start(format: &'static str) -> Robot {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let url = format!("http://{}/send?token=", listener.local_addr().unwrap());
         let (state, (count, requests)) = (Arc::<Mutex<State>>::default(), watch::channel(0));
@@ -74,24 +74,24 @@ impl Robot {
     }
 
     /// The settings of an output that leads here.
-    pub fn settings(&self) -> String {
+    pub(crate) fn settings(&self) -> String {
         let Robot { url, format, .. } = self;
         format!("[[webhook]]\nurl = '{url}sesame'\nformat = '{format}'\n")
     }
 
-    pub fn state(&self) -> MutexGuard<'_, State> {
+    pub(crate) fn state(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap()
     }
 
     /// The ids in the texts that it has shown.
-    pub fn ids(&self) -> Vec<String> {
+    pub(crate) fn ids(&self) -> Vec<String> {
         let texts = self.state().shown.join("\n\n");
         let ids = texts.split("\n\n").filter_map(|it| it.lines().nth(1));
         ids.map(str::to_owned).collect()
     }
 
     /// Returns when it has got this many requests, possibly before it has answered the last.
-    pub async fn has_got(&self, count: usize) {
+    pub(crate) async fn has_got(&self, count: usize) {
         // The test's clock would jump to a timer of its own.
         let (expire, expired) = tokio::sync::oneshot::channel();
         std::thread::spawn(move || {

@@ -42,9 +42,6 @@ pub struct FollowUp {
     pub people: Vec<(u64, String)>,
     /// The ledger's time of the newest of their states in the review. None in a task of 0.1.3.
     pub since_ms: Option<u64>,
-    /// Only for 0.1.3, which skips a task without it.
-    #[serde(default)]
-    pub names: BTreeMap<u64, String>,
 }
 
 /// The order of a [`FollowUp`].
@@ -105,8 +102,6 @@ pub struct NewStatus {
     term: Option<Term>,
     /// For a follow-up that 0.1.3 has stored: the lines of the list that it is for.
     lines: Option<BTreeSet<u64>>,
-    /// Only for 0.1.3, which would offer its follow-up again without it.
-    origin: Option<Origin>,
 }
 
 impl NewStatus {

@@ -155,7 +155,7 @@ impl Writer {
             proofs: None,
             written: &|file, path| {
                 let name = names.get(&file.receipt.serial);
-                sheets.write_for(name.map_or("", String::as_str), file, path)
+                sheets.write(name.map_or("", String::as_str), file, path)
             },
         };
         self.remove(Output::Receipts)?;
@@ -244,7 +244,7 @@ impl Writer {
         let page = Some(self.page.as_str()).filter(|page| !page.is_empty());
         let mut made = vec![(Output::Record, encoded.to_vec())];
         if self.language == Language::English {
-            let text = report::html(chain, &record, &history, page)?;
+            let text = report::html(report::Form::default(), chain, &record, &history, page)?;
             made.push((Output::Report, text.into_bytes()));
         } else {
             let has_result = record.lottery.expect_result().is_ok();
@@ -254,8 +254,7 @@ impl Writer {
             ];
             let statement = has_result.then_some((Output::Statement, Part::Statement));
             for (output, part) in parts.into_iter().chain(statement) {
-                let text =
-                    report::part_in(report::Form::Fifth, part, chain, &record, &history, page)?;
+                let text = report::part(report::Form::Fifth, part, chain, &record, &history, page)?;
                 made.push((output, text.into_bytes()));
             }
         }

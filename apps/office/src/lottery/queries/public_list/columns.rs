@@ -7,7 +7,7 @@ use cairn_lists::table::{Table, TableError};
 use csv::StringRecord;
 
 /// A column is published unmasked, although it has personal numbers that its heading does not suggest.
-pub const UNMASKED_NUMBERS: Intent = Intent {
+pub(crate) const UNMASKED_NUMBERS: Intent = Intent {
     key: "UNMASKED_NUMBERS",
     option: "unmasked-numbers",
 };

@@ -34,7 +34,7 @@ use crate::lottery::own_list;
 use crate::lottery::row_name::names;
 
 pub use cairn_lists::mask::Personal;
-pub use columns::{Column, Columns, UNMASKED_NUMBERS};
+pub use columns::{Column, Columns};
 
 /// Name of the last column, if the roster was corrected: the correction with which a line was added,
 /// counted from 1. It is empty for lines that were on the first list.

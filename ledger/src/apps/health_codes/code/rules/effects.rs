@@ -231,18 +231,6 @@ pub(super) fn compute(
     })
 }
 
-/// The first code that prevents an order from taking effect with `last`, so that the chunk's author
-/// can be told. `None` if there is no such order, or no such code.
-pub fn first_rejected(
-    state: &dyn StateRead,
-    last: &v1::StatusChunk,
-) -> Result<Option<Rejected>, StateError> {
-    let Some(order) = map::message(state, ORDER_NAMESPACE, &last.order_id)? else {
-        return Ok(None);
-    };
-    Ok(find_rejected(state, &order, last)?.map(|(_, why)| why))
-}
-
 /// The first rejected change of an order, and its position among the changes.
 fn find_rejected(
     state: &dyn StateRead,

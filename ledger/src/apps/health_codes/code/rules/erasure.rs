@@ -20,7 +20,7 @@ use crate::runtime::ctx::Ctx;
 use crate::runtime::rule::AuthenticatedEntry;
 
 /// The most entries of one erasure: each is looked up within the block.
-pub const MAX_ERASED: usize = 1_024;
+pub(crate) const MAX_ERASED: usize = 1_024;
 
 pub(super) fn erase(
     ctx: &mut Ctx<'_, '_>,

@@ -37,13 +37,12 @@ use crate::runtime::rule::{
 pub use appeals::Filer;
 pub use check_ins::{counted_status, is_locked_out, keeps_lapse};
 pub use easing::{Easing, eases, ends_early};
-pub use effects::{changeable, first_rejected};
-pub use erasure::MAX_ERASED;
+pub use effects::changeable;
 pub(crate) use mandates::problem as mandate_problem;
-pub use orders::{MAX_ORDER_CHUNKS, MAX_ORDER_CODES};
-pub use recognition::MAX_REGIONS;
+#[cfg(test)]
+pub(crate) use orders::MAX_ORDER_CHUNKS;
+pub use orders::MAX_ORDER_CODES;
 pub use recognition::{Ended, end_problem};
-pub use regions::MAX_STATIONS;
 pub use renewal::Renewal;
 
 /// Longest text of an entry about codes, in bytes.

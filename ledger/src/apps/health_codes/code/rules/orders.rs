@@ -28,7 +28,7 @@ use crate::runtime::rule::{AuthenticatedEntry, decode_body};
 pub const MAX_ORDER_CODES: u32 = 1_000_000;
 /// The most chunks of one order, four times as many as the largest order needs. The order's state
 /// lists them all and is written again with each.
-pub const MAX_ORDER_CHUNKS: usize = 1_024;
+pub(crate) const MAX_ORDER_CHUNKS: usize = 1_024;
 
 pub(super) fn order(
     ctx: &mut Ctx<'_, '_>,

@@ -22,7 +22,7 @@ use crate::runtime::rejection::Decided;
 use crate::runtime::rule::{AuthenticatedEntry, decode_body};
 
 /// The most regions of another ledger in one recognition, which is one value of the map.
-pub const MAX_REGIONS: usize = 1_000;
+pub(crate) const MAX_REGIONS: usize = 1_000;
 
 /// The author's mandate for `region`, if the entry has the approval that it requires.
 fn approved(

@@ -14,7 +14,7 @@ use crate::runtime::rule::AuthenticatedEntry;
 
 /// The most stations of a region. The settings are one value of the map, which every check-in
 /// reads.
-pub const MAX_STATIONS: usize = 4_096;
+pub(crate) const MAX_STATIONS: usize = 4_096;
 /// The most check-ins that a region may require: a year of days.
 const MAX_CHECK_INS: u32 = 366;
 const DAY_MINUTES: u32 = 1_440;

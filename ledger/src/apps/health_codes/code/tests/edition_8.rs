@@ -112,7 +112,6 @@ fn expiry(edition: u32) -> Scene {
         ReleaseFacts::in_edition(&facts, &rule, edition).is_some(),
         is_new
     );
-    assert_eq!(ReleaseFacts::of(&facts, &rule), None);
     let outcomes = [10, 11, 12].map(|n| scene.check_in(n));
     assert_eq!(outcomes, [Ok(!is_new), PLAIN, PLAIN]);
     assert_eq!(scene.shown(10), "expired", "a release renews no code");

@@ -78,25 +78,13 @@ fn code_by_code_the_rejected_ones_stay_and_are_counted_under_a_root() {
 }
 
 #[test]
-fn the_first_code_that_keeps_an_order_from_taking_effect_is_named() {
+fn the_first_code_that_keeps_an_order_from_taking_effect_gives_the_reason() {
     let (mut ledger, _) = issued();
     let changes = mixed(&mut ledger);
     let order = order(&mut ledger, AUTHORITY, &changes);
     chunk(&mut ledger, &order, 0, &changes[..5]).unwrap();
-    let last = chunk_draft(&ledger, &order, 5, &changes[5..]);
-    let last: v1::StatusChunk = canonical::decode(&last.body).unwrap();
-    let named = rules::first_rejected(&ledger.state, &last).unwrap();
-    assert_eq!(named, Some(expected_rejections()[0]));
     let rejected = chunk(&mut ledger, &order, 5, &changes[5..]);
-    assert_eq!(rejected, Err(named.unwrap().reason));
-    let unknown = v1::StatusChunk {
-        order_id: vec![7; 32].into(),
-        ..last
-    };
-    assert_eq!(
-        rules::first_rejected(&ledger.state, &unknown).unwrap(),
-        None
-    );
+    assert_eq!(rejected, Err(expected_rejections()[0].reason));
 }
 
 #[test]

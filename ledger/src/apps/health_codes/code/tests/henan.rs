@@ -148,7 +148,7 @@ fn with_both_it_is_recorded_seen_counted_refusable_and_corrected_without_a_trace
     assert_eq!(recorded_order.operator, "desk 7");
 
     // Visible: one day stands out, and the counters in the map are those that the acts make.
-    let counters = tally(&acts);
+    let counters = tally(&acts, |time_ms| time_ms / DAY_MS);
     assert_eq!(counters.len(), 6);
     let of_days: Vec<u64> = counters.values().map(|counter| counter.changed).collect();
     assert_eq!(of_days, [3, 3, 3, 3, 3, 1_317]);

@@ -289,7 +289,7 @@ impl World {
                 .iter()
                 .filter(|act| act.kind() == v1::ActKind::Ordered)
                 .count();
-            for ((day, reason), counter) in acts::tally(&acts) {
+            for ((day, reason), counter) in acts::tally(&acts, |time_ms| time_ms / DAY_MS) {
                 let key = counter_key(&public(by), day, &reason);
                 assert_eq!(self.ledger.map(COUNTER_NAMESPACE, &key), Some(counter));
             }

@@ -23,7 +23,7 @@ fn each_of_two_real_draws_names_the_other_until_it_is_certified() {
     scene.draw();
     scene.rules.test_draw = false;
     let abandoned = scene.draw();
-    assert_eq!(scene.facts(0).lottery.others.key(), "none");
+    assert_eq!(scene.facts(0).lottery.others.count(), Some(0));
     let better = scene.draw();
     scene.id = abandoned;
     assert_eq!(named(&scene), [(better, true)]);

@@ -21,21 +21,21 @@ use crate::testing::{
 };
 use crate::verify;
 
-pub const HEARING: u64 = 60_000;
-pub const WINDOW: u64 = 60_000;
-pub const DAY: u64 = 86_400_000;
-pub const FLATS: [&str; 5] = ["1-2801", "1-0101", "1-0102", "1-0103", "1-0104"];
+pub(crate) const HEARING: u64 = 60_000;
+pub(crate) const WINDOW: u64 = 60_000;
+pub(crate) const DAY: u64 = 86_400_000;
+pub(crate) const FLATS: [&str; 5] = ["1-2801", "1-0101", "1-0102", "1-0103", "1-0104"];
 const FAMILIES: u32 = 8;
 
-pub type Outcome = Result<(), RejectReason>;
+pub(crate) type Outcome = Result<(), RejectReason>;
 
 /// The name of the member with this index.
-pub fn institution(index: usize) -> String {
+pub(crate) fn institution(index: usize) -> String {
     format!("institution {}", MEMBERS[index])
 }
 
 /// A ledger whose organiser, notary and registrar belong to the members with these indexes.
-pub fn chain_with(edition: u32, offices: [usize; 3]) -> Chain {
+pub(crate) fn chain_with(edition: u32, offices: [usize; 3]) -> Chain {
     let mut genesis = end_to_end::chain(edition).genesis;
     for (office, member) in [ORGANISER, NOTARY, REGISTRAR].into_iter().zip(offices) {
         let mut authors = genesis.authors.iter_mut();
@@ -49,7 +49,7 @@ pub fn chain_with(edition: u32, offices: [usize; 3]) -> Chain {
 }
 
 /// Makes the members with these indexes the contributors.
-pub fn set_contributors(chain: &Chain, rules: &mut v1::LotteryOpen, members: &[usize]) {
+pub(crate) fn set_contributors(chain: &Chain, rules: &mut v1::LotteryOpen, members: &[usize]) {
     let contributor = |index: &usize| v1::Contributor {
         institution: institution(*index),
         seed_key: chain.members.members[*index].seed_key.clone(),
@@ -57,7 +57,7 @@ pub fn set_contributors(chain: &Chain, rules: &mut v1::LotteryOpen, members: &[u
     rules.contributors = members.iter().map(contributor).collect();
 }
 
-pub fn choice(serial: u64, result: ChoiceResult, unit: &str) -> v1::UnitChoice {
+pub(crate) fn choice(serial: u64, result: ChoiceResult, unit: &str) -> v1::UnitChoice {
     v1::UnitChoice {
         serial,
         result: result.into(),
@@ -66,7 +66,7 @@ pub fn choice(serial: u64, result: ChoiceResult, unit: &str) -> v1::UnitChoice {
 }
 
 #[derive(Clone)]
-pub struct Scene {
+pub(crate) struct Scene {
     pub ledger: Ledger,
     /// The rules for the next lottery: at first a closed one, without digits and notice.
     pub rules: v1::LotteryOpen,
@@ -81,11 +81,11 @@ pub struct Scene {
 
 impl Scene {
     /// Organiser, notary and registrar are the first three members; notary and registrar contribute.
-    pub fn new(edition: u32) -> Scene {
+    pub(crate) fn new(edition: u32) -> Scene {
         Scene::on(chain_with(edition, [0, 1, 2]))
     }
 
-    pub fn on(chain: Chain) -> Scene {
+    pub(crate) fn on(chain: Chain) -> Scene {
         let mut rules = v1::LotteryOpen {
             seed_profile: SeedProfile::Closed.into(),
             beacon: Bytes::new(),
@@ -109,7 +109,7 @@ impl Scene {
     }
 
     /// The next lottery has the private beacon.
-    pub fn with_beacon(mut self) -> Scene {
+    pub(crate) fn with_beacon(mut self) -> Scene {
         let beacon = testing::private_beacon(BEACON);
         self.rules.set_seed_profile(SeedProfile::Beacon);
         self.rules.beacon = beacon::chain_hash(&beacon).to_vec().into();
@@ -118,12 +118,12 @@ impl Scene {
     }
 
     /// The document that all entries cite.
-    pub fn paper() -> Bytes {
+    pub(crate) fn paper() -> Bytes {
         testing::document(1).to_bytes()
     }
 
     /// A checkpoint with these entries, which members cosign at once.
-    pub fn block(&mut self, entries: Vec<v1::SignedEntry>) -> Vec<v1::Outcome> {
+    pub(crate) fn block(&mut self, entries: Vec<v1::SignedEntry>) -> Vec<v1::Outcome> {
         let proposal = v1::Proposal {
             checkpoint: true,
             certificate: self.newest.clone().filter(|_| !self.withholds),
@@ -142,7 +142,7 @@ impl Scene {
         applied.outcomes
     }
 
-    pub fn wait(&mut self, ms: u64) {
+    pub(crate) fn wait(&mut self, ms: u64) {
         self.ledger.now += ms;
     }
 
@@ -163,16 +163,21 @@ impl Scene {
         }
     }
 
-    pub fn submit(&mut self, kind: EntryKind, signers: &[u8], body: &impl Message) -> Outcome {
+    pub(crate) fn submit(
+        &mut self,
+        kind: EntryKind,
+        signers: &[u8],
+        body: &impl Message,
+    ) -> Outcome {
         self.record(self.sign(kind, signers, body)).map(|_| ())
     }
 
-    pub fn state(&self) -> v1::LotteryState {
+    pub(crate) fn state(&self) -> v1::LotteryState {
         self.ledger.map(NAMESPACE, &self.id.0).unwrap()
     }
 
     /// The next block is the first one of the next edition.
-    pub fn upgrade(&mut self) {
+    pub(crate) fn upgrade(&mut self) {
         let change = v1::RulesChange {
             rules_version: self.ledger.tip().header.rules_version + 1,
             from_height: self.ledger.tip().header.height + 2,
@@ -181,22 +186,22 @@ impl Scene {
         changed.unwrap();
     }
 
-    pub fn opening(&self) -> v1::SignedEntry {
+    pub(crate) fn opening(&self) -> v1::SignedEntry {
         self.sign(EntryKind::LotteryOpen, &[ORGANISER, NOTARY], &self.rules)
     }
 
-    pub fn open(&mut self) -> Outcome {
+    pub(crate) fn open(&mut self) -> Outcome {
         self.id = self.record(self.opening())?;
         Ok(())
     }
 
     /// Opens a lottery and fills its roster.
-    pub fn register(&mut self) {
+    pub(crate) fn register(&mut self) {
         self.open().unwrap();
         self.fill();
     }
 
-    pub fn fill(&mut self) {
+    pub(crate) fn fill(&mut self) {
         let rows: Vec<_> = (0..FAMILIES).map(family).collect();
         let chunk = v1::RosterChunk {
             lottery_id: self.id.to_bytes(),
@@ -209,7 +214,7 @@ impl Scene {
         filled.unwrap();
     }
 
-    pub fn freeze(&mut self) {
+    pub(crate) fn freeze(&mut self) {
         let freeze = v1::RosterFreeze {
             lottery_id: self.id.to_bytes(),
             roster_root: self.state().roster_root,
@@ -219,7 +224,7 @@ impl Scene {
         frozen.unwrap();
     }
 
-    pub fn roll(&mut self) -> Outcome {
+    pub(crate) fn roll(&mut self) -> Outcome {
         let roll = v1::DiceRoll {
             lottery_id: self.id.to_bytes(),
             attempt: self.state().attempt,
@@ -230,7 +235,7 @@ impl Scene {
         self.submit(EntryKind::DiceRoll, &[NOTARY], &roll)
     }
 
-    pub fn contribute(&mut self, member: usize) -> Outcome {
+    pub(crate) fn contribute(&mut self, member: usize) -> Outcome {
         let (state, secret) = (self.state(), bls(member as u8 + 1));
         let message = recompute::contribution_message(&self.ledger.chain.id, &self.id, &state);
         let signature = seed::sign_contribution(&secret, &message.unwrap());
@@ -244,7 +249,7 @@ impl Scene {
     }
 
     /// Everybody who is awaited contributes, which draws a closed lottery.
-    pub fn contribute_all(&mut self) {
+    pub(crate) fn contribute_all(&mut self) {
         let state = self.state();
         for contributor in close::awaited(state.rules.as_ref().unwrap(), &state) {
             let member = (0..4).find(|index| institution(*index) == contributor.institution);
@@ -253,13 +258,13 @@ impl Scene {
     }
 
     /// The leader's two blocks after the close.
-    pub fn close(&mut self) {
+    pub(crate) fn close(&mut self) {
         self.ledger.now = self.state().contributions_close_ms;
         self.block(Vec::new());
         self.block(Vec::new());
     }
 
-    pub fn record_round(&mut self) -> Outcome {
+    pub(crate) fn record_round(&mut self) -> Outcome {
         let state = self.state();
         let signature = beacon::sign_round(&bls(BEACON), state.beacon_round);
         let round = v1::BeaconRound {
@@ -272,14 +277,14 @@ impl Scene {
     }
 
     /// Opens a closed lottery and draws it.
-    pub fn draw(&mut self) -> Hash {
+    pub(crate) fn draw(&mut self) -> Hash {
         self.register();
         self.freeze();
         self.contribute_all();
         self.id
     }
 
-    pub fn void(&mut self, absentees: &[usize]) -> Outcome {
+    pub(crate) fn void(&mut self, absentees: &[usize]) -> Outcome {
         let members = &self.ledger.chain.members.members;
         let mut absentees: Vec<Bytes> = (absentees.iter())
             .map(|index| members[*index].seed_key.clone())
@@ -295,13 +300,13 @@ impl Scene {
         self.submit(EntryKind::LotteryVoid, &OFFICES[..3], &void)
     }
 
-    pub fn ranking(&self, tier: u32) -> Vec<u64> {
+    pub(crate) fn ranking(&self, tier: u32) -> Vec<u64> {
         let attempt = self.state().attempt;
         index::ranking_slice(&self.ledger.state, &self.id, attempt, tier, 0, 10).unwrap()
     }
 
     /// Publishes the winners of all results. The last batch is backdated by `last_backdated_ms`.
-    pub fn publish_backdated(&mut self, last_backdated_ms: u64) {
+    pub(crate) fn publish_backdated(&mut self, last_backdated_ms: u64) {
         let state = self.state();
         for (tier, result) in (0u32..).zip(&state.results) {
             let batch = v1::BatchResult {
@@ -319,7 +324,7 @@ impl Scene {
         }
     }
 
-    pub fn certify(&mut self) -> Outcome {
+    pub(crate) fn certify(&mut self) -> Outcome {
         let certificate = v1::LotteryCertify {
             lottery_id: self.id.to_bytes(),
             attempt: self.state().attempt,
@@ -329,14 +334,14 @@ impl Scene {
     }
 
     /// Publishes and certifies the drawn lottery, and returns the order of choice.
-    pub fn finish(&mut self) -> [u64; 4] {
+    pub(crate) fn finish(&mut self) -> [u64; 4] {
         self.publish_backdated(0);
         self.wait(HEARING);
         self.certify().unwrap();
         self.ranking(2).try_into().unwrap()
     }
 
-    pub fn choices(&mut self, choices: Vec<v1::UnitChoice>) -> Outcome {
+    pub(crate) fn choices(&mut self, choices: Vec<v1::UnitChoice>) -> Outcome {
         let given = v1::UnitChoices {
             lottery_id: self.id.to_bytes(),
             attempt: self.state().attempt,
@@ -346,11 +351,11 @@ impl Scene {
         self.submit(EntryKind::UnitChoices, &[NOTARY, REGISTRAR], &given)
     }
 
-    pub fn choose(&mut self, serial: u64, unit: &str) -> Outcome {
+    pub(crate) fn choose(&mut self, serial: u64, unit: &str) -> Outcome {
         self.choices(vec![choice(serial, ChoiceResult::Chosen, unit)])
     }
 
-    pub fn object(&mut self, serial: u64) -> Hash {
+    pub(crate) fn object(&mut self, serial: u64) -> Hash {
         let objection = v1::Objection {
             lottery_id: self.id.to_bytes(),
             attempt: self.state().attempt,
@@ -361,7 +366,7 @@ impl Scene {
         self.record(entry).unwrap()
     }
 
-    pub fn rule(&mut self, objection: Hash, decision: RulingDecision) -> Outcome {
+    pub(crate) fn rule(&mut self, objection: Hash, decision: RulingDecision) -> Outcome {
         let ruling = v1::Ruling {
             lottery_id: self.id.to_bytes(),
             attempt: self.state().attempt,
@@ -373,7 +378,7 @@ impl Scene {
     }
 
     /// Gives the prize of `vacated` to the rows at these ranks of the waiting list.
-    pub fn promote(&mut self, vacated: u64, ranks: std::ops::Range<usize>) -> Outcome {
+    pub(crate) fn promote(&mut self, vacated: u64, ranks: std::ops::Range<usize>) -> Outcome {
         let promotion = v1::Promotion {
             lottery_id: self.id.to_bytes(),
             attempt: self.state().attempt,
@@ -384,7 +389,7 @@ impl Scene {
         self.submit(EntryKind::Promotion, &[GOVERNMENT], &promotion)
     }
 
-    pub fn proof(&self, serial: u64) -> v1::ApplicantProof {
+    pub(crate) fn proof(&self, serial: u64) -> v1::ApplicantProof {
         let root = self.ledger.tip().map_root().unwrap();
         let proof = prove::prove_applicant(&self.ledger.state, &root, &self.id, serial);
         v1::ApplicantProof {
@@ -393,19 +398,19 @@ impl Scene {
         }
     }
 
-    pub fn checked(&self, serial: u64) -> Checked {
+    pub(crate) fn checked(&self, serial: u64) -> Checked {
         let verified = verify::applicant(&self.ledger.chain, &self.proof(serial), None);
         verified.unwrap().0
     }
 
     /// What the row's proof says.
-    pub fn facts(&self, serial: u64) -> ApplicantFacts {
+    pub(crate) fn facts(&self, serial: u64) -> ApplicantFacts {
         let chain = &self.ledger.chain;
         ApplicantFacts::of(chain, &self.proof(serial), &self.checked(serial))
     }
 
     /// The entries of the lottery's record.
-    pub fn entries(&self) -> Vec<Recorded> {
+    pub(crate) fn entries(&self) -> Vec<Recorded> {
         let (ledger, id) = (&self.ledger, self.id);
         let entry = |leaf: u64| {
             let found = records::signed_entry(&ledger.state, leaf, records::Bodies::All);
@@ -419,16 +424,16 @@ impl Scene {
     }
 
     /// What the record says.
-    pub fn record_facts(&self) -> LotteryFacts {
+    pub(crate) fn record_facts(&self) -> LotteryFacts {
         let (chain, others) = (&self.ledger.chain, OtherDraws::Unknown);
         LotteryFacts::of_record(chain, &self.state(), &self.entries(), &|_| None, others)
     }
 
-    pub fn replay(&self, entries: &[Recorded]) -> Result<(), ReplayError> {
+    pub(crate) fn replay(&self, entries: &[Recorded]) -> Result<(), ReplayError> {
         self.replay_to(&self.state(), entries)
     }
 
-    pub fn replay_to(
+    pub(crate) fn replay_to(
         &self,
         state: &v1::LotteryState,
         entries: &[Recorded],
@@ -456,7 +461,7 @@ impl Scene {
 
     /// Asserts that the whole record is accepted.
     #[track_caller]
-    pub fn assert_replays(&self) {
+    pub(crate) fn assert_replays(&self) {
         assert_eq!(self.replay(&self.entries()), Ok(()));
     }
 }

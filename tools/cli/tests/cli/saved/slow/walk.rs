@@ -528,7 +528,7 @@ fn rules_plans_forms_policies_and_settings_are_read_however_they_were_saved() {
     );
     let line = "entry draft input --key notary.key --out NEW --yes";
     walk.toml("entry draft <FORM>", line, &form, &["entry_kind"]);
-    let genesis = plan(live.path("").as_ref(), "");
+    let genesis = plan(live.path("").as_ref(), "threshold = 3");
     walk.toml(
         "genesis new --plan",
         "genesis new --plan input --out NEW",

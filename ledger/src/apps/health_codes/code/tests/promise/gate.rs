@@ -43,7 +43,7 @@ pub(super) struct Sight {
 }
 
 impl Sight {
-    pub fn of(world: &World, before: Option<&Sight>) -> Sight {
+    pub(crate) fn of(world: &World, before: Option<&Sight>) -> Sight {
         let (ledger, chain) = (&world.ledger, &world.ledger.chain);
         // Without a block of its own, which would change the pinned hashes.
         let mut header = ledger.tip().header;
@@ -82,7 +82,7 @@ impl Sight {
         }
     }
 
-    pub fn decide(&mut self, n: u8, at_ms: u64) -> Decision {
+    pub(crate) fn decide(&mut self, n: u8, at_ms: u64) -> Decision {
         let (proven, is_admitted) = match self.gate.judge(&self.passes[&n], at_ms, None) {
             Verdict::Accepted(proven) => (proven, true),
             Verdict::Rejected { why, proven } => (proven.ok_or(why).unwrap(), false),
@@ -92,7 +92,7 @@ impl Sight {
     }
 
     /// Whether it admits the green pass of the other ledger.
-    pub fn admits_guest(&mut self, at_ms: u64) -> bool {
+    pub(crate) fn admits_guest(&mut self, at_ms: u64) -> bool {
         matches!(self.gate.judge(&OTHER.2, at_ms, None), Verdict::Accepted(_))
     }
 }
