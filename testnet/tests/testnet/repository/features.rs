@@ -6,7 +6,7 @@ use std::process::Command;
 use super::root;
 
 /// The libraries that cargo compiles for a selection, each with its features.
-fn libraries(selection: &str) -> BTreeSet<String> {
+pub fn libraries(selection: &str) -> BTreeSet<String> {
     let output = Command::new(env!("CARGO"))
         .args(["tree", "--frozen", "--prefix=none", "--format={p} [{f}]"])
         .args(selection.split(' '))

@@ -1,8 +1,9 @@
-//! Crates and modules form layers, without import cycles, so that each can be read with what lies
-//! below it. The ledger's core knows nothing of lotteries and health codes.
+//! Modules form layers, without import cycles, so that each can be read with what lies below it. Between crates,
+//! the compiler ensures that. The ledger's core knows nothing of lotteries and health codes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::features::libraries;
 use super::{crates, read, root, rust_files};
 
 /// The modules of `ledger/src`. Each uses only those before it.
@@ -19,105 +20,6 @@ const LEDGER_LAYERS: [&str; 12] = [
     "apps",
     "engine",
     "verify",
-];
-
-/// A crate, the crates of this workspace that it may depend on, and those that only its tests may use.
-type MayUse = (
-    &'static str,
-    &'static [&'static str],
-    &'static [&'static str],
-);
-
-/// All crates, without `cairn-` in front.
-const MAY_USE: [MayUse; 24] = [
-    ("proto", &[], &[]),
-    ("proto-generator", &[], &[]),
-    ("ledger", &["proto"], &[]),
-    ("platform", &[], &[]),
-    ("net", &[], &[]),
-    ("keys", &["platform"], &[]),
-    ("storage", &["ledger", "platform", "proto"], &[]),
-    ("consensus", &["ledger", "proto", "storage"], &["sim"]),
-    (
-        "node",
-        &[
-            "consensus",
-            "json",
-            "keys",
-            "ledger",
-            "load",
-            "net",
-            "platform",
-            "proto",
-            "storage",
-        ],
-        &["sim", "testnet"],
-    ),
-    ("json", &["ledger", "proto"], &[]),
-    (
-        "client",
-        &["json", "ledger", "net", "platform", "proto"],
-        &[],
-    ),
-    (
-        "office",
-        &["client", "keys", "ledger", "net", "platform", "proto"],
-        &[],
-    ),
-    (
-        "desk",
-        &[
-            "client", "json", "keys", "ledger", "office", "platform", "proto",
-        ],
-        &[],
-    ),
-    (
-        "monitor",
-        &[
-            "client", "json", "ledger", "net", "office", "platform", "proto",
-        ],
-        &[],
-    ),
-    (
-        "tools",
-        &[
-            "client", "desk", "keys", "ledger", "monitor", "office", "proto",
-        ],
-        &[],
-    ),
-    (
-        "python",
-        &["client", "json", "keys", "ledger", "proto"],
-        &[],
-    ),
-    ("javascript", &["json", "ledger", "proto"], &[]),
-    ("web", &["ledger", "proto"], &[]),
-    ("web-bindgen", &[], &[]),
-    ("sim", &["consensus", "ledger", "proto", "storage"], &[]),
-    ("load", &[], &[]),
-    ("features", &[], &[]),
-    (
-        "testnet",
-        &[
-            "client", "features", "json", "keys", "ledger", "load", "proto",
-        ],
-        &[],
-    ),
-    (
-        "fuzz",
-        &[
-            "client",
-            "consensus",
-            "keys",
-            "ledger",
-            "node",
-            "office",
-            "proto",
-            "sim",
-            "storage",
-        ],
-        &[],
-    ),
 ];
 
 /// A module's path in its crate.
@@ -226,52 +128,19 @@ fn in_cycles(imports: &BTreeSet<(Module, Module)>) -> BTreeSet<&Module> {
         .collect()
 }
 
-/// The crates of this workspace that a manifest names in its dependencies, and whether only for tests.
-fn dependencies(manifest: &str) -> Vec<(&str, bool)> {
-    let mut section = "";
-    let mut found = Vec::new();
-    for line in manifest.lines() {
-        let line = line.split('#').next().unwrap();
-        if line.starts_with('[') {
-            section = line;
-        }
-        if section.contains("dependencies") {
-            let is_part = |c: char| c.is_alphanumeric() || c == '-';
-            let named = line.split("cairn-").skip(1);
-            let named = named.map(|rest| rest.split(|c| !is_part(c)).next().unwrap());
-            found.extend(named.map(|name| (name, section.contains("dev-dependencies"))));
-        }
-    }
-    found
+#[test]
+fn the_node_and_the_monitor_depend_on_nothing_in_apps() {
+    let apps = format!("({}", root().join("apps/").display());
+    let uses_apps = |selection: &str| {
+        let used = libraries(&format!("--edges=normal,build {selection}"));
+        used.iter().any(|library| library.contains(&apps))
+    };
+    assert!(uses_apps("-p cairn-tools"));
+    assert!(!uses_apps("-p cairn-node -p cairn-monitor"));
 }
 
 #[test]
-fn a_crate_depends_only_on_those_below_it() {
-    for folder in crates() {
-        let manifest = read(format!("{folder}/Cargo.toml"));
-        let name = manifest.split_once("name = \"cairn-").unwrap().1;
-        let name = name.split_once('"').unwrap().0;
-        let row = MAY_USE.iter().find(|row| row.0 == name);
-        let (_, always, in_tests) =
-            row.unwrap_or_else(|| panic!("cairn-{name} is new: say in MAY_USE what it may use"));
-        for (other, for_tests) in dependencies(&manifest) {
-            assert!(
-                always.contains(&other) || for_tests && in_tests.contains(&other),
-                "{folder}/Cargo.toml: cairn-{name} must not depend on cairn-{other}, only on {always:?}, and in \
-                 tests on {in_tests:?}"
-            );
-        }
-    }
-}
-
-#[test]
-fn manifests_and_sources_are_read_to_their_end() {
-    let manifest = "[package]\nname = \"cairn-a\"\n[dependencies]\ncairn-b.workspace = true\n# cairn-c\n\
-                    x = { package = \"cairn-d\" }\n[dev-dependencies]\ncairn-e = { path = \"e\" }\n\
-                    [lints]\nworkspace = true\n";
-    let expected = [("b", false), ("d", false), ("e", true)];
-    assert_eq!(dependencies(manifest), expected);
-
+fn sources_are_read_to_their_end() {
     let source = "use crate::a;\n\n#[cfg(test)]\n#[allow(x)]\nmod tests {\n    use crate::b;\n}\n\n\
                   impl A {\n    #[cfg(test)]\n    const ALL: u8 = crate::c::ALL;\n\n    \
                   fn d() {\n        crate::d::d();\n    }\n}\n";
