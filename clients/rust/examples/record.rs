@@ -3,13 +3,11 @@
 
 use std::path::Path;
 
-use cairn_client::evidence::document_hash;
 use cairn_client::ids::{EntryKey, parse_hash};
 use cairn_client::json::proof;
-use cairn_client::ledger::hash::Hash;
-use cairn_client::ledger::verify;
-use cairn_client::settings::Settings;
-use cairn_client::{key_file, proofs, session, single};
+use cairn_client::ledger::{hash::Hash, verify};
+use cairn_client::{evidence::document_hash, key_file};
+use cairn_client::{proofs, session, settings::Settings, single};
 
 #[tokio::main]
 async fn main() -> Result<(), Box<dyn std::error::Error>> {

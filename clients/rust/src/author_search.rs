@@ -52,7 +52,6 @@ impl AuthorKey {
             AuthorKey::Id(id) => return Ok(*id),
             AuthorKey::Name(name) => name,
         };
-        #[expect(clippy::disallowed_methods, reason = "this method is disallowed, too")]
         let id = named(session, name, role).await?.id;
         Hash::from_slice(&id).ok_or_else(|| {
             Failure::invalid_proof(format!("the id of \"{name}\" does not have 32 bytes"))

@@ -93,13 +93,14 @@
 //!
 //! | to | use |
 //! |---|---|
-//! | record a document, or another single entry | [`single`], or [`keyed`] with an idempotency key |
+//! | record the hash of a document | [`evidence`] |
+//! | record another single entry | [`single`], or [`keyed`] with an idempotency key |
 //! | record many entries in a fixed order | [`submit::in_order`] |
 //! | collect the signatures of several parties | [`drafts`] and [`inbox`] |
 //! | get the proof of an entry, or of an applicant's result | [`proofs`] |
 //! | follow the ledger's blocks | [`streams`] |
 //!
-//! The steps of institutions, key files and lists are in the crate `cairn-office`.
+//! The steps of lotteries and health codes are in the crate `cairn-office`.
 
 // The modules, by layer:
 //
@@ -108,11 +109,14 @@
 // | writing | `single` | one entry, which is not recorded twice if the program is run again |
 // | | `keyed` | one entry with an idempotency key, which is never recorded twice |
 // | | `kv/` | values under names: putting, proving and listing them |
+// | | `evidence` | hashes of documents: recording and finding them |
 // | | `drafts`, `form` | entries that several parties sign; bodies as TOML |
 // | | `inbox` | drafts and other messages that travel through the nodes |
 // | | `sign` | preparing and signing an entry |
+// | | `key_file/` | key files and USB tokens, as signers |
 // | | `submit/` | dry runs; sending one entry or many; proving the outcome |
 // | | `clock` | this machine's clock against the ledger's |
+// | | `wait` | waiting for a time, or for a certificate |
 // | reading | `proofs` | proofs as files |
 // | | `entries`, `authors`, `author_search` | recorded entries; authors by key, id or name |
 // | | `index`, `inclusion` | searches in the members' indexes; proofs of many entries |
@@ -126,8 +130,9 @@
 // | base | `failure`, `cause` | errors, and causes to which a program adds its own advice |
 // | | `cause_key` | the stable names of causes |
 // | | `file`, `irreplaceable` | replacing files without damage; files that no result may replace |
+// | | `private_file` | writing files that only their owner can read |
 // | | `ids`, `text` | what people type and read |
-// | | `language` | a text in Chinese and in English |
+// | | `language`, `terms/` | a text in Chinese and in English; the names of stages, roles and reasons |
 // | | `progress`, `system` | progress of long jobs; time and random numbers |
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]

@@ -1,4 +1,4 @@
-//! What offices' programs need of the operating system, and what differs between Unix and Windows.
+//! Reading, locking and replacing files, for nodes and clients, on Unix and Windows.
 //!
 //! On Windows, a new file or folder has the access rights of the folder that it is in. Other users cannot
 //! read what is in the user's own folder, so the functions for private files rely on that.

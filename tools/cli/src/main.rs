@@ -7,7 +7,8 @@
 //!
 //! # Modules
 //!
-//! The steps themselves are in `cairn_office`, and the connection to nodes is in `cairn_client`.
+//! The steps themselves are in `cairn_admin`, `cairn_audit` and `cairn_office`, and the connection
+//! to nodes is in `cairn_client`.
 //!
 //! - Commands: `commands` has a module for each subject, such as `commands::lottery`, with its flags and its
 //!   result as a table and as JSON. `cli` lists the subjects.

@@ -39,3 +39,13 @@ fn a_program_opens_a_lottery_and_registers_a_list_without_the_command() {
     assert_eq!(live.kinds(), [LotteryOpen, RosterChunk]);
     assert!(list.with_extension("receipts.csv").exists());
 }
+
+/// Items are private unless something uses them, and only the manual uses some of these.
+#[allow(unused_imports)]
+mod documented {
+    use cairn_client::cause::Cause;
+    use cairn_client::failure::{Failure, FailureKind};
+    use cairn_client::inbox::{fetch, send};
+    use cairn_client::keyed::record;
+    use cairn_client::kv::{PutOptions, get, history, list, put, put_all, read};
+}
