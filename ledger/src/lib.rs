@@ -29,7 +29,7 @@
 //!
 //! # The path of an entry
 //!
-//! 1. [`entry::sign`] signs the entry, and [`data::admission`] checks it without the state.
+//! 1. [`entry::compose_by`] builds and signs the entry, and [`data::admission`] checks it without the state.
 //! 2. After Raft has ordered the entry, [`engine::apply::apply`] runs the rule that [`engine::kinds`] lists for it,
 //!    appends it to the [`data::log`] and updates the [`data::map`].
 //! 3. Members cosign the header of its block or a later one ([`data::checkpoint`]).

@@ -49,7 +49,7 @@ def verify_preparation(edition: int) -> dict[str, Any]:
 
 class EditionsTest(unittest.TestCase):
     def test_the_program_knows_the_editions_of_the_ledger(self) -> None:
-        source = (VECTORS.parent / "src" / "data" / "edition.rs").read_text(encoding="utf-8")
+        source = (VECTORS.parent / "src" / "edition.rs").read_text(encoding="utf-8")
         [newest] = re.findall(r"const NEWEST: u32 = (\d+);", source)
         self.assertEqual(RULES_VERSIONS, tuple(range(1, int(newest) + 1)))
 

@@ -1,6 +1,6 @@
 //! Writes every CSV file. `clippy.toml` forbids any other writer, so no field can become a formula.
 //!
-//! Workbooks have cells of the type text, and are written in `print::titled_list`.
+//! Workbooks have cells of the type text, and are written in `cairn_office::print::titled_list`.
 
 use std::io::{self, Write};
 

@@ -5,7 +5,7 @@
 //! | topic | module | content |
 //! |---|---|---|
 //! | reading | `table` | reads the rows of any list. Start here |
-//! | | `encoding`, `workbook` | decodes text; parses workbooks |
+//! | | `workbook` | parses workbooks. CSV files are parsed in `table`, and decoded by `cairn_files::text_file` |
 //! | | `reading` | what the user has decided about a list, such as its sheet |
 //! | | `scanner` | the lines that a handheld scanner types |
 //! | values | `entered` | what can be an identity or a unit |

@@ -18,7 +18,7 @@
 //!
 //! # Put a value, and prove it
 //!
-//! Writing needs the key of a registered author. `crate::key_file::author` reads one from a file.
+//! Writing needs the key of a registered author. [`key_file::author`] reads one from a file.
 //!
 //! ```no_run
 //! use cairn_client::ledger::{entry::Signer, hash::Hash, verify};

@@ -17,7 +17,6 @@ pub use signer::{NotSigned, Signer};
 
 use crate::chain::Chain;
 use crate::crypto::ed25519::{self, Signed};
-use crate::data::log::TreeId;
 use crate::encoding::canonical;
 use crate::encoding::file::{self, FileError};
 use crate::hash::{self, Hash};
@@ -127,12 +126,6 @@ pub fn leaf_data(parent: &Hash, envelope: &Bytes, signatures: &[v1::Signature]) 
         envelope: envelope.clone(),
         signatures: signatures.to_vec(),
     })
-}
-
-/// The hash of an entry's leaf in the log.
-pub fn leaf_hash(parent: &Hash, envelope: &Bytes, signatures: &[v1::Signature]) -> Hash {
-    let data = leaf_data(parent, envelope, signatures);
-    TreeId::LEDGER.hash().leaf(&data)
 }
 
 /// A hash of envelope and signatures, which distinguishes copies of an entry with different

@@ -14,6 +14,7 @@ use sha2::{Digest, Sha512};
 use super::*;
 use crate::chain::{self, Chain};
 use crate::crypto::ed25519::public_key;
+use crate::data::log::entry_leaf_hash;
 use crate::data::{admission, checkpoint};
 use crate::engine::genesis::GenesisError;
 use crate::testing::*;
@@ -158,7 +159,7 @@ fn on_entries(ledger: &Ledger, hostile: &Hostile) -> bool {
     // A log that holds just this entry, certified by honest members: they cannot make it valid.
     let header = v1::Header {
         tree_size: 1,
-        log_root: leaf_hash(&Hash::ZERO, &entry.envelope, &entry.signatures).to_bytes(),
+        log_root: entry_leaf_hash(&Hash::ZERO, &entry.envelope, &entry.signatures).to_bytes(),
         ..ledger.tip().header
     };
     let receipt = v1::Receipt {
@@ -362,12 +363,12 @@ fn weak_and_non_canonical_keys_are_registered_nowhere() {
 fn a_leaf_binds_envelope_signers_purposes_and_signatures() {
     let ledger = Ledger::new();
     let entry = ledger.compose(ledger.evidence_draft(1), NOTARY, &[HEALTH]);
-    let leaf = leaf_hash(&Hash::ZERO, &entry.envelope, &entry.signatures);
+    let leaf = entry_leaf_hash(&Hash::ZERO, &entry.envelope, &entry.signatures);
     let mut seen = vec![leaf];
     let mut other = |change: &dyn Fn(&mut v1::SignedEntry)| {
         let mut changed = entry.clone();
         change(&mut changed);
-        seen.push(leaf_hash(
+        seen.push(entry_leaf_hash(
             &Hash::ZERO,
             &changed.envelope,
             &changed.signatures,

@@ -15,7 +15,6 @@ use crate::data::checkpoint::{CertifiedCheckpoint, header_hash};
 use crate::data::header::{self, HeaderError};
 use crate::data::log::{self, TreeId};
 use crate::engine::apply::outcomes_root;
-use crate::entry;
 use crate::hash::{self, Hash};
 
 /// Why a block is rejected.
@@ -128,7 +127,7 @@ impl Cursor {
                 return Err(BlockError::Log);
             }
             let (envelope, signatures) = (&accepted.signed.envelope, &accepted.signed.signatures);
-            let leaf = entry::leaf_hash(&self.header_hash, envelope, signatures);
+            let leaf = log::entry_leaf_hash(&self.header_hash, envelope, signatures);
             append(&mut subtrees, size, leaf);
             size = size.checked_add(1).ok_or(BlockError::Log)?;
         }

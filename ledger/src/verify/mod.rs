@@ -47,7 +47,6 @@ use crate::data::map;
 use crate::encoding::canonical;
 use crate::encoding::file::{self, FileError};
 use crate::engine::genesis::GenesisError;
-use crate::entry;
 use crate::governance::epochs::{EpochError, Epochs};
 use crate::hash::{self, Hash};
 
@@ -123,7 +122,7 @@ pub fn log_inclusion(
 ) -> Result<(), log::ProofError> {
     let parent = Hash::from_slice(&inclusion.parent_hash);
     let parent = parent.ok_or(log::ProofError::NoParent)?;
-    let leaf = entry::leaf_hash(&parent, envelope, signatures);
+    let leaf = log::entry_leaf_hash(&parent, envelope, signatures);
     let path = log::read_path(&inclusion.path)?;
     TreeId::LEDGER.hash().verify_inclusion(
         &leaf,

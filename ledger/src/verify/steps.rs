@@ -5,6 +5,7 @@ use prost::Message as _;
 
 use crate::chain::{self, Chain};
 use crate::data::checkpoint;
+use crate::data::log;
 use crate::data::log::{ProofError, TreeId, read_path};
 use crate::entry;
 use crate::hash::{self, Hash};
@@ -49,7 +50,7 @@ pub fn steps(chain: &Chain, receipt: &v1::Receipt) -> Result<Vec<Step>, ProofErr
         "leaf data".to_owned(),
         &entry::leaf_data(&parent, envelope, signatures),
     );
-    let leaf = entry::leaf_hash(&parent, envelope, signatures);
+    let leaf = log::entry_leaf_hash(&parent, envelope, signatures);
     step("leaf".to_owned(), leaf.as_bytes());
     let path = read_path(&inclusion.path)?;
     let with = TreeId::LEDGER.hash();

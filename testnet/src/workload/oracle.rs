@@ -235,7 +235,7 @@ fn leaves(listed: &[v1::Entry]) -> Vec<Hash> {
     let hash = |listed: &v1::Entry| {
         let signed = listed.entry.clone().unwrap_or_default();
         let parent = Hash::from_slice(&listed.parent_hash).unwrap_or_default();
-        entry::leaf_hash(&parent, &signed.envelope, &signed.signatures)
+        log::entry_leaf_hash(&parent, &signed.envelope, &signed.signatures)
     };
     listed.iter().map(hash).collect()
 }

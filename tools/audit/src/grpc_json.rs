@@ -6,8 +6,8 @@
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use bytes::Bytes;
+use cairn_ledger::data::log::entry_leaf_hash;
 use cairn_ledger::data::log::{TreeId, read_path};
-use cairn_ledger::entry::leaf_hash;
 use cairn_ledger::hash::Hash;
 use cairn_proto::schema::{Described, Field, Kind, Schema};
 use cairn_proto::v1;
@@ -81,7 +81,7 @@ fn receipt(
     let inclusion = answer.proof.unwrap_or_default();
     let leads_to = |checkpoint: &v1::Checkpoint| {
         let header = v1::Header::decode(&checkpoint.header[..]).ok()?;
-        let leaf = leaf_hash(
+        let leaf = entry_leaf_hash(
             &Hash::from_slice(&inclusion.parent_hash)?,
             &entry.envelope,
             &entry.signatures,

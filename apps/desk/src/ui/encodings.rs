@@ -15,7 +15,7 @@ use crate::ui::widgets::untrusted;
 pub const CHOOSE: &str = "choose-encoding";
 
 /// The encodings that the desk offers, in this order.
-static OFFERED: [&Encoding; 10] = [
+const OFFERED: [&Encoding; 10] = [
     GB18030,
     BIG5,
     WINDOWS_1252,

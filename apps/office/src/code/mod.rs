@@ -2,6 +2,12 @@
 //!
 //! A step of one entry finds its entry if it is run again soon. A step of many entries continues
 //! after the last certified one.
+//!
+//! - Steps: `issue`, `order`, `renew`, `check_in`, `appeal` and `recognise`.
+//! - Finding codes: `people` by the numbers of documents, and `listed` for the codes of a list.
+//! - Files: `codes_file`, `issued_file`, and the links and sheets of `handout`.
+//!
+//! Proven states, mandates and histories are in `cairn_audit::code`.
 
 pub mod appeal;
 pub mod check_in;

@@ -35,6 +35,11 @@ impl Ranking {
         self.placed.len()
     }
 
+    /// Whether there are no rows.
+    pub fn is_empty(&self) -> bool {
+        self.placed.is_empty()
+    }
+
     /// Serials in order of rank.
     pub fn serials(&self) -> impl ExactSizeIterator<Item = u32> + '_ {
         self.placed.iter().map(|p| p.serial)

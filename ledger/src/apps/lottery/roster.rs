@@ -186,6 +186,11 @@ impl<'a> Columns<'a> {
         self.rows
     }
 
+    /// Always false: a chunk without rows is rejected.
+    pub fn is_empty(&self) -> bool {
+        false
+    }
+
     /// Whether every row is in tier 0 with weight 1.
     pub(crate) fn all_defaults(&self) -> bool {
         self.chunk.tiers.is_empty() && self.chunk.weights.is_empty()

@@ -25,8 +25,11 @@ pub use tree::{append, hashes, root};
 
 use std::fmt;
 
+use bytes::Bytes;
+use cairn_proto::v1;
 use sha2::{Digest, Sha256};
 
+use crate::entry;
 use crate::hash::{Domain, Hash, plain};
 
 /// The number of leaves in one tile. A proof reads whole tiles.
@@ -140,6 +143,12 @@ impl fmt::Debug for TreeId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "TreeId({})", hex::encode(self.0))
     }
+}
+
+/// The hash of an entry's leaf in the ledger's log.
+pub fn entry_leaf_hash(parent: &Hash, envelope: &Bytes, signatures: &[v1::Signature]) -> Hash {
+    let data = entry::leaf_data(parent, envelope, signatures);
+    TreeId::LEDGER.hash().leaf(&data)
 }
 
 #[cfg(test)]

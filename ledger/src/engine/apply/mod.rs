@@ -27,7 +27,6 @@ use crate::data::state::{MemoryState, Overlay, StateError, StateRead, Writes};
 use crate::data::{header, keyspace, map};
 use crate::encoding::canonical::{self, Problem};
 use crate::engine::kinds;
-use crate::entry;
 use crate::governance::{members, upgrade};
 use crate::hash::Hash;
 use crate::runtime::ctx::{Ctx, EmptyCaches};
@@ -614,8 +613,11 @@ impl Block {
                 let record = [&place[..], self.parent_hash.as_bytes()].concat();
                 ctx.state.put(key, record);
                 let (envelope, signatures) = (&entry.signed.envelope, &entry.signed.signatures);
-                self.leaves
-                    .push(entry::leaf_hash(&self.parent_hash, envelope, signatures));
+                self.leaves.push(log::entry_leaf_hash(
+                    &self.parent_hash,
+                    envelope,
+                    signatures,
+                ));
                 self.next_leaf += 1;
                 v1::Outcome {
                     entry_id: entry.id.to_bytes(),

@@ -13,7 +13,6 @@ use crate::data::records::{self, erased};
 use crate::data::state::{StateError, StateRead};
 use crate::data::{admission, checkpoint, header, keyspace};
 use crate::engine::apply::outcomes_root;
-use crate::entry;
 use crate::hash::{self, Hash};
 
 /// The hash of the header before the block at `height`, and the size of its log. They are not verified.
@@ -174,7 +173,7 @@ impl Records<'_> {
             let at = self.leaves.expect(&outcome.leaf_index.to_be_bytes())?;
             let leads = at[..] == [&place[..], parent.as_bytes()].concat();
             ensure(leads, name, "its leaf leads elsewhere")?;
-            let leaf = entry::leaf_hash(parent, &signed.envelope, &signed.signatures);
+            let leaf = log::entry_leaf_hash(parent, &signed.envelope, &signed.signatures);
             ensure(
                 self.hashes.next() == Some(leaf),
                 name,

@@ -157,7 +157,7 @@ fn entry_json(ledger: &Ledger) -> Value {
         "signed": messages,
         "parent_hash": Hash([5; 32]).to_string(),
         "leaf_data": hexed(entry::leaf_data(&Hash([5; 32]), &signed.envelope, &signed.signatures)),
-        "leaf_hash": entry::leaf_hash(&Hash([5; 32]), &signed.envelope, &signed.signatures).to_string(),
+        "leaf_hash": log::entry_leaf_hash(&Hash([5; 32]), &signed.envelope, &signed.signatures).to_string(),
     })
 }
 

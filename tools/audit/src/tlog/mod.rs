@@ -56,7 +56,7 @@ async fn proof_once(session: &Session, entry: EntryKey) -> Result<String, Failur
     let proof = answer.await?.into_inner().proof.unwrap_or_default();
     let inclusion = receipt.inclusion.unwrap_or_default();
     let parent = Hash::from_slice(&inclusion.parent_hash).unwrap_or_default();
-    let leaf = cairn_ledger::entry::leaf_hash(&parent, &receipt.envelope, &receipt.signatures);
+    let leaf = log::entry_leaf_hash(&parent, &receipt.envelope, &receipt.signatures);
     let (index, with) = (entry.leaf_index, TreeId::LEDGER.hash());
     let path = log::read_path(&proof.path);
     let path = path.and_then(|path| {

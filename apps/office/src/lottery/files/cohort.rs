@@ -284,6 +284,11 @@ impl Cohort {
         self.identities.len()
     }
 
+    /// Whether there are no applicants.
+    pub fn is_empty(&self) -> bool {
+        self.len() == 0
+    }
+
     /// Number of empty rows in the file, which were skipped.
     pub(crate) fn empty_rows(&self) -> u64 {
         self.empty_rows

@@ -40,7 +40,7 @@ fn accepted_entries_get_the_next_leaves_and_receipts_that_verify() {
             let height = outcome(&ledger, entry).unwrap().height;
             let before = header_at(&ledger.state, height - 1).unwrap().unwrap();
             let parent = checkpoint::header_hash(&before);
-            entry::leaf_hash(&parent, &entry.envelope, &entry.signatures)
+            log::entry_leaf_hash(&parent, &entry.envelope, &entry.signatures)
         })
         .collect();
     assert_eq!(

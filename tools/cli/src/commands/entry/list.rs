@@ -295,23 +295,24 @@ impl List {
     }
 
     fn filter(&self) -> Filter {
-        let mut filter = Filter::default();
-        filter.from_leaf = self.from;
-        filter.since_ms = period::start_ms(self.since);
-        filter.to_ms = self.end.to_ms();
-        filter.authors = self.author.clone();
-        filter.approvers = self.approver.clone();
-        filter.signers = self.signer.clone();
-        filter.kinds = self.kind.iter().flat_map(|kinds| kinds.0.clone()).collect();
-        filter.subject = self.subject;
-        // Scripts take the object's `complete` for proven.
-        filter.uses_indexes = self.index || !(self.no_index || self.as_object);
-        filter.outcomes = match (self.rejected, self.only_rejected) {
-            (_, true) => Outcomes::Rejected,
-            (true, false) => Outcomes::All,
-            (false, false) => Outcomes::Accepted,
-        };
-        filter
+        Filter {
+            from_leaf: self.from,
+            since_ms: period::start_ms(self.since),
+            to_ms: self.end.to_ms(),
+            authors: self.author.clone(),
+            approvers: self.approver.clone(),
+            signers: self.signer.clone(),
+            kinds: self.kind.iter().flat_map(|kinds| kinds.0.clone()).collect(),
+            subject: self.subject,
+            // Scripts take the object's `complete` for proven.
+            uses_indexes: self.index || !(self.no_index || self.as_object),
+            outcomes: match (self.rejected, self.only_rejected) {
+                (_, true) => Outcomes::Rejected,
+                (true, false) => Outcomes::All,
+                (false, false) => Outcomes::Accepted,
+            },
+            takes_one_index: false,
+        }
     }
 
     /// Whether the user asks for certain entries.

@@ -225,11 +225,12 @@ async fn propose(global: &Global, session: &Session, args: Propose) -> Result<()
         plan: args.plan,
         cards: args.card,
     };
-    let mut edits = Edits::default();
-    edits.remove = args.remove;
-    edits.rotate = args.rotate;
-    edits.addresses = args.moves;
-    edits.threshold = args.threshold;
+    let edits = Edits {
+        remove: args.remove,
+        rotate: args.rotate,
+        addresses: args.moves,
+        threshold: args.threshold,
+    };
     let (kind, body) = members::proposal(session, &change, &edits, args.prepare).await?;
     let unregistered = unregistered_authors(session, &change.cards).await?;
     entry::propose(global, session, kind, body, &args.draft).await?;

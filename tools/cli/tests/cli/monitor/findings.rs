@@ -9,7 +9,6 @@ use cairn_ledger::data::log::{self, TreeHash, TreeId};
 use cairn_ledger::data::map::{self, MapCache};
 use cairn_ledger::data::state::Overlay;
 use cairn_ledger::encoding::canonical;
-use cairn_ledger::entry;
 use cairn_ledger::hash::{self, Hash};
 use cairn_proto::v1::Visibility::Public;
 use cairn_proto::v1::{self, CodeStatus};
@@ -238,7 +237,7 @@ fn a_quorum_that_accepts_an_order_outside_its_mandate_is_reported() {
             Hash::from_slice(&header.parent_hash).unwrap(),
             header.tree_size,
         );
-        let leaf = entry::leaf_hash(&parent, &signed.envelope, &signed.signatures);
+        let leaf = log::entry_leaf_hash(&parent, &signed.envelope, &signed.signatures);
         let root = log::append(&mut Overlay::new(&state), &TreeId::LEDGER, size, &[leaf]);
         (outcomes[0].rejected, outcomes[0].leaf_index) = (0, size);
         let outcome = [&outcomes[0].entry_id[..], &[0; 4], &size.to_be_bytes()].concat();

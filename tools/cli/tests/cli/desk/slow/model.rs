@@ -376,6 +376,8 @@ impl Walk {
         let is_unseen = state.seen_rows == 0 && !state.seen;
         let mut set = |name: &str, value: String| fields.push((name.to_owned(), value));
         match form.step() {
+            // The notary of this model does not compare the list before a lock.
+            "sign" => set("uncompared", "yes".to_owned()),
             "digits" => {
                 set("digits", "7".to_owned());
                 set("callers", taking_part[0].to_string());
