@@ -20,6 +20,13 @@ name = json.load(open(0, encoding="utf-8"))
 print(json.dumps(name | {key: [version[key] for version in name["versions"]] for key in name["versions"][0]}))'
 }
 
+# has_body: adds the key `has_body` to the JSON of an entry.
+has_body() {
+  python3 -c 'import json
+entry = json.load(open(0, encoding="utf-8"))
+print(json.dumps(entry | {"has_body": entry["body"] is not None}))'
+}
+
 # rows FILE: a CSV file as JSON.
 rows() {
   python3 -c 'import csv, json; print(json.dumps([*csv.DictReader(open(0, encoding="utf-8-sig"))]))' < "$1"

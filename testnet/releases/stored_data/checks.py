@@ -77,12 +77,13 @@ def parse(output: str) -> Any:
 
 
 def leaves(value: Any, path: str = "") -> Iterator[tuple[str, str]]:
-    """Each scalar, and each list of scalars, with its path."""
+    """Each scalar, and each list of scalars, with its paths. An item of a list is both `[]` and `[INDEX]`."""
     if isinstance(value, dict):
         for key, item in value.items():
             yield from leaves(item, f"{path}.{key}" if path else key)
     elif isinstance(value, list) and any(isinstance(item, (dict, list)) for item in value):
-        for item in value:
+        for index, item in enumerate(value):
             yield from leaves(item, f"{path}[]")
+            yield from leaves(item, f"{path}[{index}]")
     else:
         yield path, json.dumps(value, separators=(",", ":"), ensure_ascii=False)
