@@ -110,8 +110,8 @@ fn check(cell: Cell<'_>) -> Result<(), Bilingual> {
     what.or_else(instead).map_or(Ok(()), Err)
 }
 
-/// Like [`identity`], for a list that may have recorded rows. A value that the ledger can have is returned
-/// with what it is instead.
+/// The normalised identity in a cell, or what is wrong with it. A list may have recorded rows, so a value that
+/// the ledger can have is returned with what it is instead.
 pub fn spelled<'a>(
     cell: Cell<'a>,
     rule: IdentityRule,

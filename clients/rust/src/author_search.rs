@@ -46,7 +46,7 @@ impl FromStr for AuthorKey {
 }
 
 impl AuthorKey {
-    /// The author's id. A name is looked up among the authors with this role ([`named`]).
+    /// The author's id. A name is looked up among the authors with this role (`named`).
     pub async fn id(&self, session: &Session, role: Role) -> Result<Hash, Failure> {
         let name = match self {
             AuthorKey::Id(id) => return Ok(*id),

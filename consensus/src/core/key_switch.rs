@@ -66,7 +66,7 @@ impl Core {
         }
     }
 
-    /// [`Core::accept_notice`], which also notes that `member` has these changes.
+    /// `Core::accept_notice`, which also notes that `member` has these changes.
     pub fn accept_notice_from(&self, member: u64, changes: &[v1::EpochChange]) {
         self.accept_notice(changes);
         self.shared.cosigner.note_known(member, changes);

@@ -40,7 +40,7 @@ pub struct NewAppeal {
     pub body: v1::Appeal,
     /// Who may read the body on the ledger.
     pub visibility: Visibility,
-    /// Whether it may block or replace other appeals ([`DISPLACE_APPEALS`]).
+    /// Whether it may block or replace other appeals (`DISPLACE_APPEALS`).
     pub displace_appeals: bool,
 }
 

@@ -32,7 +32,7 @@ pub(super) const CODE: &str = "code";
 /// Column with the salt that opens the commitment to the holder's document. Only the holder should
 /// get it.
 pub(super) const SALT: &str = "salt";
-/// Column with the [`identity_check`] of each holder. Files from before 0.1.4 lack it.
+/// Column with the `identity_check` of each holder. Files from before 0.1.4 lack it.
 pub const IDENTITY_CHECK: &str = "identity_check";
 /// The usual name of the column with the numbers of the holders' identity documents.
 pub const ID_CARD: &str = "id_card";

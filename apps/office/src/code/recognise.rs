@@ -37,7 +37,7 @@ pub struct Statement {
     kind: EntryKind,
     /// The body of its entry.
     body: Bytes,
-    /// Whether it may end what the mandate does not cover ([`EXCEED_MANDATE`]).
+    /// Whether it may end what the mandate does not cover (`EXCEED_MANDATE`).
     pub exceed_mandate: bool,
     region: String,
     /// Its key in the map.

@@ -165,7 +165,7 @@ fn at_the_counter(rules: &v1::LotteryOpen) -> Option<Bilingual> {
 }
 
 /// Opens a lottery where organiser and notary are one program, as in a rehearsal. With the same
-/// rules within five minutes, this is the same lottery. Fails for rules with hazards, which need [`sign`] and
+/// rules within five minutes, this is the same lottery. Fails for rules with hazards, which need `sign` and
 /// [`submit`].
 pub async fn open(
     session: &Session,

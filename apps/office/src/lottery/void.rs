@@ -38,7 +38,7 @@ pub struct Void {
     /// Names of contributors who did not take part in a closed lottery. The next attempts go
     /// without them.
     pub absent: Vec<String>,
-    /// States the intent [`TOO_FEW_CONTRIBUTORS`].
+    /// States the intent `TOO_FEW_CONTRIBUTORS`.
     pub too_few_contributors: bool,
 }
 

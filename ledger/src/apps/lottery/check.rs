@@ -136,7 +136,7 @@ impl Verdict {
 pub struct Checked {
     /// The result of the applicant.
     pub verdict: Verdict,
-    /// The lottery's state in the map, [in brief](super::in_brief).
+    /// The lottery's state in the map, in brief.
     pub lottery: v1::LotteryState,
     /// The applicant's row.
     pub row: Row,

@@ -50,7 +50,7 @@ pub struct LotteryFacts {
 }
 
 impl LotteryFacts {
-    /// For a verified state, whole or [in brief](super::in_brief).
+    /// For a verified state, whole or in brief.
     pub fn of(
         chain: &Chain,
         lottery: &v1::LotteryState,

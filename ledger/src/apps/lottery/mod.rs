@@ -83,7 +83,7 @@ pub use crate::runtime::roster_tags::RosterTagCache;
 
 /// The map's namespace of lottery states.
 pub const NAMESPACE: &str = "lottery";
-/// The map's namespace of lottery states [in brief](in_brief), which applicants' proofs contain.
+/// The map's namespace of lottery states in brief, which applicants' proofs contain.
 pub const BRIEF_NAMESPACE: &str = "lottery in brief";
 /// The map's namespace of voided attempts; the key is [`attempt_key`].
 pub const ATTEMPT_NAMESPACE: &str = "lottery attempt";
@@ -93,9 +93,9 @@ pub const OBJECTION_NAMESPACE: &str = "objection";
 pub const STANDING_NAMESPACE: &str = "objections standing";
 /// The map's namespace of the states of prizes; the key is [`place_key`].
 pub const PLACE_NAMESPACE: &str = "place";
-/// The map's namespace of rows that were removed from a roster; the key is [`row_key`].
+/// The map's namespace of rows that were removed from a roster; the key is `row_key`.
 pub const REMOVED_NAMESPACE: &str = "removed row";
-/// The map's namespace of chosen units; the key is [`unit_key`].
+/// The map's namespace of chosen units; the key is `unit_key`.
 pub const UNIT_NAMESPACE: &str = "unit";
 /// The map's namespace of the list of lotteries whose close waits for a certificate, under the
 /// empty key.

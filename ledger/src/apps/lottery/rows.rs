@@ -67,7 +67,7 @@ impl Display for RowName {
     }
 }
 
-/// Whether the row takes part: no correction removed it. A state [in brief](super::in_brief) does not
+/// Whether the row takes part: no correction removed it. A state in brief does not
 /// say which rows were removed.
 pub fn takes_part(lottery: &v1::LotteryState, serial: u64) -> bool {
     lottery.removed.binary_search(&serial).is_err()

@@ -55,7 +55,7 @@ pub(crate) fn contribution_message(frozen: &Frozen<'_>) -> Hash {
     ])
 }
 
-/// A contribution over the hash of [`contribution_message`].
+/// A contribution over the hash of `contribution_message`.
 pub fn sign_contribution(secret: &SeedSecret, message: &Hash) -> [u8; 48] {
     secret.sign(message.as_bytes(), CONTRIBUTION_DST)
 }

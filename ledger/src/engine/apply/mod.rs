@@ -296,7 +296,7 @@ pub(crate) fn wants_blocks(state: &dyn StateRead, header: &v1::Header) -> Result
 
 /// From when on a leader should propose an empty checkpoint, with its newest certificate: 0 for at
 /// once, `None` if no rule waits for a block. `header` is that of the newest block in `state`, which
-/// must be certified. This includes [`wants_blocks`], and the times at which lotteries close.
+/// must be certified. This includes `wants_blocks`, and the times at which lotteries close.
 pub fn block_wanted_at(
     chain: &Chain,
     state: &dyn StateRead,

@@ -1,8 +1,8 @@
 //! Verifies a complete state: one received from another node before it is used, or one whose disk
 //! may be damaged.
 //!
-//! When [`check`] returns, the chain of headers leads from the pinned genesis to the certified one
-//! (with [`check_own`], to the last one). The outcomes, entries and leaves of each block match its
+//! When [`check`] returns, the chain of headers leads from the pinned genesis to the certified one.
+//! The outcomes, entries and leaves of each block match its
 //! header. The tiles of the log and the pages of the map have the certified roots. The indexes of
 //! entries contain exactly what the blocks say, and the histories of health codes lead to the codes
 //! in the map. All data are read in the order of their keys and in parts, so the memory needed does

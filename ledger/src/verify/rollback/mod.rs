@@ -121,7 +121,7 @@ impl<'a> Rollback<'a> {
         })
     }
 
-    /// The institutions of [`Rollback::members`].
+    /// The institutions of `Rollback::members`.
     pub fn institutions(&self) -> Vec<&'a str> {
         let names = self.members().map(|member| member.institution.as_str());
         names.collect()

@@ -152,7 +152,7 @@ pub fn read(path: &Path) -> Result<String, Error> {
     decode(bytes, None).map_err(|flaw| Error::Text(path.to_owned(), flaw))
 }
 
-/// Reads a text for a TOML parser, as [`decode`] and [`toml()`] do. Refuses a file with a secret key.
+/// Reads a text for a TOML parser, as [`decode`] and `toml()` do. Refuses a file with a secret key.
 pub fn read_toml(path: &Path) -> Result<String, Error> {
     let text = read(path)?;
     let seen = Flaw::refuse_key(text.as_bytes()).and_then(|()| toml(&text));

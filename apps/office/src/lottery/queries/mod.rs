@@ -6,7 +6,7 @@
 //! - What winners and waiting rows have now: `standings`.
 //! - One applicant: [`applicant`] (the proof), [`check`] (the result), [`listed`] (tier and tickets),
 //!   [`counter`] (a redemption code).
-//! - The roster: [`ledger_rows`], [`compare_roster`], [`audit_roster`], and each tier's `chances`.
+//! - The roster: `ledger_rows`, [`compare_roster`], [`audit_roster`], and each tier's `chances`.
 //! - The public record: [`fetch`] and [`export`].
 
 pub mod applicant;

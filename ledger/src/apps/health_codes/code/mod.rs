@@ -32,7 +32,7 @@ static HOLDER: Domain = Domain::new("cairn v1 code holder");
 pub const NAMESPACE: &str = "code";
 /// The map's namespace of the logs of authorities' acts; the key is the authority's public key.
 pub const ACTS_OF_NAMESPACE: &str = "acts of";
-/// The map's namespace of counters; the key is [`counter_key`].
+/// The map's namespace of counters; the key is `counter_key`.
 pub const COUNTER_NAMESPACE: &str = "order counter";
 /// The map's namespace of mandates; the key is [`mandate_key`].
 pub const MANDATE_NAMESPACE: &str = "mandate";

@@ -41,7 +41,7 @@ impl Columns {
         }
     }
 
-    /// States the intent [`UNMASKED_NUMBERS`].
+    /// States the intent `UNMASKED_NUMBERS`.
     #[must_use]
     pub fn with_unmasked_numbers(mut self) -> Columns {
         self.allows_unmasked_numbers = true;
