@@ -13,6 +13,7 @@ use crate::apps::evidence;
 use crate::data::checkpoint;
 use crate::data::records::{self, Bodies};
 use crate::encoding::canonical;
+use crate::entry;
 use crate::testing::{HEALTH, Ledger, NOTARY, document, genesis, key, public};
 
 /// As many cosignatures as the policy asks for.
