@@ -8,11 +8,11 @@ use std::time::{Duration, Instant};
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{Html, IntoResponse as _, Response};
 use cairn_client::entries::KindSearch;
+use cairn_client::failed_nodes::FailedNodes;
 use cairn_client::failure::Failure;
 use cairn_client::file::read_pem;
 use cairn_client::ids;
 use cairn_client::language::Language;
-use cairn_client::nodes::failed::FailedNodes;
 use cairn_client::session::{Session, connect, read_genesis};
 use cairn_client::settings::Tls;
 use cairn_files::own_file;
@@ -298,7 +298,13 @@ impl Desk {
     /// first.
     pub async fn form(&self, sent: Sent) -> Result<Form, DeskError> {
         let form = self.checks.settle(Form::read(&self.folder, sent).await?)?;
-        self.questions.settle(self, form).await
+        let (form, chosen) = self.questions.resume(form)?;
+        if let Some(encoding) = chosen {
+            self.update_settings(|settings| settings.encoding = encoding.name().to_owned())
+                .await?;
+        }
+        let remembered = self.settings().encoding;
+        self.questions.settle(form, &remembered).await
     }
 
     /// The office's keys.

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use cairn_client::nodes::failed::FailedNodes;
+use cairn_client::failed_nodes::FailedNodes;
 
 /// Without a request for this time, nobody uses the desk: an open page asks every few seconds, or every
 /// minute if it is in the background.

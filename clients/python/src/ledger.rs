@@ -3,10 +3,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use cairn_client::failed_nodes::FailedNodes;
 use cairn_client::failure::Failure;
 use cairn_client::ids::EntryKey;
 use cairn_client::kv::PutOptions;
-use cairn_client::nodes::failed::FailedNodes;
 use cairn_client::settings::{Settings, Tls};
 use cairn_client::submit::entry_id;
 use cairn_client::{drafts, entries, keyed, proofs, session, single, trust};

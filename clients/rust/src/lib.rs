@@ -126,6 +126,7 @@
 // | session | `session/` | the pinned ledger, and the verification of responses |
 // | | `nodes/` | connections, the choice of a node, retries and failover |
 // | | `settings` | what a session needs to know |
+// | | `failed_nodes` | the nodes whose responses were false |
 // | | `age` | whether a response is recent enough |
 // | base | `failure`, `cause` | errors, and causes to which a program adds its own advice |
 // | | `cause_key` | the stable names of causes |
@@ -146,6 +147,7 @@ pub mod clock;
 pub mod drafts;
 pub mod entries;
 pub mod evidence;
+pub mod failed_nodes;
 pub mod failure;
 pub mod file;
 pub mod form;

@@ -6,7 +6,7 @@ use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 
 use crate::age::MAX_AGE;
-use crate::nodes::failed::FailedNodes;
+use crate::failed_nodes::FailedNodes;
 
 /// The timeout of a call, unless the caller sets another one.
 pub const TIMEOUT: Duration = Duration::from_secs(60);

@@ -3,9 +3,9 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use cairn_client::failed_nodes::FailedNodes;
 use cairn_client::file::text_file;
 use cairn_client::ids::parse_hash;
-use cairn_client::nodes::failed::FailedNodes;
 use cairn_client::session::read_genesis;
 use cairn_client::settings::{Settings, Tls};
 use cairn_client::text;

@@ -51,9 +51,9 @@ mod versions;
 use std::process::ExitCode;
 use std::sync::mpsc;
 
+use cairn_client::failed_nodes::FailedNodes;
 use cairn_client::file::text_file::refuse_key_in_arguments;
 use cairn_client::key_file;
-use cairn_client::nodes::failed::FailedNodes;
 use clap::parser::ValueSource;
 use clap::{ArgMatches, FromArgMatches as _};
 

@@ -10,10 +10,6 @@ use maud::{Markup, html};
 use crate::ui::messages::{Messages, messages};
 use crate::ui::widgets::untrusted;
 
-/// The box beside a field for a list, with which a person asks for this question. Text in another encoding can be
-/// valid UTF-8.
-pub const CHOOSE: &str = "choose-encoding";
-
 /// The encodings that the desk offers, in this order.
 const OFFERED: [&Encoding; 10] = [
     GB18030,

@@ -43,6 +43,10 @@ impl<S: Send + Sync> FromRequest<S> for Sent {
     }
 }
 
+/// The box beside a field for a list, with which a person asks to choose its encoding. Text in another encoding can be
+/// valid UTF-8.
+pub const CHOOSE_ENCODING: &str = "choose-encoding";
+
 /// The fields that take a list. The desk asks about the encoding, hidden parts and doubtful lines before a step
 /// sees them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

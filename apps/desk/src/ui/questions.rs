@@ -14,10 +14,9 @@ use cairn_office::lottery::files::choices_file::{self, Offer};
 use encoding_rs::Encoding;
 use maud::{Markup, html};
 
-use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::ui::encodings::{self, Preview};
-use crate::ui::form::{Form, ListField};
+use crate::ui::form::{CHOOSE_ENCODING, Form, ListField};
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, notice, untrusted};
 
@@ -52,24 +51,25 @@ enum Topic {
 pub struct Questions(Mutex<BTreeMap<String, Waiting>>);
 
 impl Questions {
-    /// The form that was sent, or the one that it continues, once nothing in its lists is
-    /// undecided. Otherwise the error leads to the next question.
-    pub async fn settle(&self, desk: &Desk, mut form: Form) -> Result<Form, DeskError> {
+    /// The form that was sent, or the one that it continues. Also returns the encoding if an answer chooses one.
+    pub fn resume(&self, form: Form) -> Result<(Form, Option<&'static Encoding>), DeskError> {
         if form.is_set(QUESTION) {
-            let chosen;
-            (form, chosen) = self.answer(&form)?;
-            if let Some(name) = chosen.map(Encoding::name) {
-                desk.update_settings(|settings| name.clone_into(&mut settings.encoding))
-                    .await?;
-            }
+            self.answer(&form)
+        } else {
+            Ok((form, None))
         }
+    }
+
+    /// The form, once nothing in its lists is undecided. Otherwise the error leads to the next question, which
+    /// proposes the `remembered` encoding.
+    pub async fn settle(&self, form: Form, remembered: &str) -> Result<Form, DeskError> {
         for field in ListField::ALL {
             let Some(list) = form.list(field).map(|list| list.as_decided()) else {
                 continue;
             };
             let column = form.text("column").to_owned();
-            let is_requested = form.is_set(encodings::CHOOSE);
-            let remembered = desk.settings().encoding;
+            let is_requested = form.is_set(CHOOSE_ENCODING);
+            let remembered = remembered.to_owned();
             let read = move || {
                 let table = Table::read(&list);
                 if list.encoding.is_some() || !encodings::needs_choice(&table, is_requested) {

@@ -5,8 +5,8 @@
 
 use std::fmt::Display;
 
+use cairn_client::failed_nodes::FailedNodes;
 use cairn_client::language::Language;
-use cairn_client::nodes::failed::FailedNodes;
 use cairn_client::text;
 use cairn_ledger::encoding::visible;
 use maud::{DOCTYPE, Markup, html};
@@ -16,8 +16,7 @@ use crate::job_runner::Job;
 use crate::store::folder::Settings;
 use crate::store::keys::{Key, Passphrases};
 use crate::store::offices::Office;
-use crate::ui::encodings;
-use crate::ui::form::ListField;
+use crate::ui::form::{CHOOSE_ENCODING, ListField};
 use crate::ui::messages::Messages;
 
 /// Beijing's offset from UTC in milliseconds.
@@ -335,7 +334,7 @@ pub fn file(msg: Messages, name: &str, label: &str, hint: &str, need: Need) -> M
 pub fn list(msg: Messages, field: ListField, label: &str, hint: &str, need: Need) -> Markup {
     html! {
         (drop_area(msg, field.name(), label, hint, need, Some(SHEETS)))
-        label.box { input type="checkbox" name=(encodings::CHOOSE) value="yes"; span { (msg.choose_encoding()) } }
+        label.box { input type="checkbox" name=(CHOOSE_ENCODING) value="yes"; span { (msg.choose_encoding()) } }
     }
 }
 

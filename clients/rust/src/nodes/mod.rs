@@ -7,7 +7,6 @@
 //! | file | content |
 //! |---|---|
 //! | `selector` | which node gets a call |
-//! | [`failed`] | the nodes whose responses were false |
 //! | `endpoints`, `hosts` | addresses and certificates; the nodes behind a name with several addresses |
 //! | `path_prefix`, `not_grpc` | nodes below a path of a proxy; responses that no node gave |
 //! | `members_only` | keeps bodies and requests of the inbox from replicas |
@@ -15,7 +14,6 @@
 
 mod attempts;
 mod endpoints;
-pub mod failed;
 mod faults;
 mod hosts;
 pub(crate) mod members_only;
@@ -35,9 +33,9 @@ use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Status, Streaming};
 use tonic_types::StatusExt as _;
 
+use crate::failed_nodes::FailedNodes;
 use crate::failure::Failure;
 use crate::nodes::attempts::AttemptLog;
-use crate::nodes::failed::FailedNodes;
 use crate::nodes::hosts::Host;
 use crate::nodes::members_only::{MemberChannel, Role, is_from_replica};
 use crate::nodes::not_grpc::NotGrpc;

@@ -6,6 +6,7 @@
 
 mod epochs;
 mod opinions;
+pub mod outbox;
 mod receipts;
 
 use std::future::poll_fn;
@@ -43,8 +44,8 @@ use crate::file;
 use crate::nodes::not_grpc::NotGrpc;
 use crate::nodes::selector::{Dated, NodeSelector, Probe, UNCERTIFIED, with_sources};
 use crate::nodes::{Backoff, CallError, Link, Nodes, is_retryable};
+use crate::session::outbox::Outbox;
 use crate::settings::Settings;
-use crate::submit::outbox::Outbox;
 
 /// Maximum size of a page: 256 leaves of 65,535 bytes, each with its length.
 const MAX_PAGE: usize = 17 << 20;

@@ -18,9 +18,9 @@ use tonic::{Status, Streaming};
 
 use crate::failure::Failure;
 use crate::nodes::{Backoff, Link, read_message};
+use crate::session::outbox::Outbox;
 use crate::session::{Session, ledger_client};
 use crate::submit::one_entry::{SubmitResult, committed};
-use crate::submit::outbox::Outbox;
 use crate::submit::{accepted, entry_id};
 
 /// Maximum number of submitted entries without an answer: enough to fill blocks, with limited

@@ -6,7 +6,7 @@
 //! | step | file | start with |
 //! |---|---|---|
 //! | ask what the rules would decide | `dry_run` | [`Session::check`] |
-//! | store the entry, if the program wants that | [`outbox`] | [`Session::with_outbox`] |
+//! | store the entry, if the program wants that | `session::outbox` | [`Session::with_outbox`] |
 //! | send the entry to one node after the other | `one_entry` | `Session::decide`, which [`Session::submit`] calls |
 //! | or send many entries on one stream | `many_entries` | [`Session::submit_all`] |
 //! | or send a job whose entries have a fixed order, and resume it | [`in_order`] | [`in_order::submit`] |
@@ -20,7 +20,6 @@ mod dry_run;
 pub mod in_order;
 mod many_entries;
 mod one_entry;
-pub mod outbox;
 mod prove_outcome;
 
 use cairn_ledger::encoding::canonical;
