@@ -178,7 +178,7 @@ class Answers(Comparisons, Situations):
 
         self.assertEqual(told("entry_kind"), KINDS.keys() - NOT_RECORDED)
         self.assertEqual(told("result.verdict"), keys("apps/lottery/check.rs", "impl Verdict"))
-        self.assertEqual(told("set_by"), keys("verifier/facts/code.rs", "impl SetBy"))
+        self.assertEqual(told("set_by"), keys("verify/facts/code.rs", "impl SetBy"))
         self.assertEqual(told("effective_status"), {"green", "yellow", "red", "expired", "never-issued"})
 
     def test_http(self) -> None:
