@@ -282,7 +282,7 @@ test("whoever watches the authorities sees all that they did, as another program
   await page.getByText("none is left out").waitFor();
   const told = await net.lines("audit", "authority", await page.locator("#who").inputValue());
   const acts = told.trim().split("\n").map(JSON.parse).reverse();
-  assert.ok(acts.some(({ act, codes }) => act === "took effect" && codes > 0));
+  assert.ok(acts.some(({ act_kind, codes }) => act_kind === "took-effect" && codes > 0));
   const entries = await page.locator("tbody td:last-child").allTextContents();
   assert.deepEqual(
     entries.map((entry) => Number(entry.replaceAll(",", ""))),
