@@ -61,6 +61,8 @@ def made_up(kind: Kind) -> dict:
 
 def signable(kind: Kind) -> dict:
     """Any body that a client signs. That is the empty one, unless clients check the kind's format."""
+    if kind.name == "lottery-open":
+        return {"notice_ms": 0}
     return made_up(kind) if kind.restricted or kind.name in ("evidence", "decision", "roster-chunk") else {}
 
 
