@@ -3,7 +3,7 @@
 //! They come from `proto/cairn/v1/terms.toml` and `labels.toml`, as do those of the page for browsers.
 //!
 //! ```
-//! use crate::terms;
+//! use cairn_client::terms;
 //! use cairn_proto::v1::LotteryStage;
 //!
 //! assert_eq!(terms::stage(LotteryStage::Frozen).zh, "名单已锁定");
