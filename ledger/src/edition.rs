@@ -14,7 +14,7 @@
 use cairn_proto::v1;
 
 /// The newest edition that this program knows.
-pub(crate) const NEWEST: u32 = 9;
+pub(crate) const NEWEST: u32 = 10;
 
 // Edition 2
 
@@ -133,6 +133,11 @@ pub const ENDS_NEED_MANDATE: Feature = Feature::since(8);
 /// Granters that the genesis names as its members' offices follow the members ([`crate::apps::health_codes::code::granters`]).
 pub const MEMBERS_GRANT: Feature = Feature::since(9);
 
+// Edition 10. Its new fields also give authors an approver, and erase single values of a transaction.
+
+/// An entry can write several names atomically ([`crate::data::transaction`]).
+pub const TRANSACTIONS: Feature = Feature::since(10);
+
 /// The edition of a block, as rules see it. It cannot be compared, so a rule has to name a feature.
 #[derive(Debug, Clone, Copy)]
 pub struct Edition(u32);
@@ -213,8 +218,13 @@ mod tests {
             (FIRST_NUMBER, "first_number"),
             (UNIT_LISTS, "units"),
             (NAMED_VALUES, "name_hash"),
+            (TRANSACTIONS, "writes"),
         ] {
-            let bodies = [v1::LotteryOpen::schema(), v1::NamedValue::schema()];
+            let bodies = [
+                v1::LotteryOpen::schema(),
+                v1::NamedValue::schema(),
+                v1::Transaction::schema(),
+            ];
             let mut fields = bodies.iter().flat_map(|body| body.fields);
             let since = fields.find(|it| it.name == name).map(|it| it.since);
             assert_eq!(since, Some(feature.first_edition()), "{name}");

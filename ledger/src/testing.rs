@@ -283,6 +283,7 @@ impl Ledger {
             nonce,
             not_after_ms: self.now + ENTRY_TTL,
             body: canonical::encode(body),
+            values: Vec::new(),
         }
     }
 

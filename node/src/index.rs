@@ -11,19 +11,22 @@ use std::time::Duration;
 use anyhow::ensure;
 use bytes::Buf as _;
 use cairn_ledger::data::log::{self, TreeId};
+use cairn_ledger::data::state::StateError;
 use cairn_ledger::engine::index::{self, GROUP};
 use cairn_ledger::hash::Hash;
-use cairn_proto::v1;
 use cairn_storage::{Memory, Purpose, RocksDisk, StateStore, View};
 use ed25519_dalek::SigningKey;
 use tokio::sync::watch;
 
 use crate::backend::{Backend, Views as _};
 
-/// The leaves of one write.
-const BATCH: u64 = 64 * GROUP;
+/// The leaves of one write. If each is a transaction of 1,000 new names, their records have 32 MB.
+const BATCH: u64 = 16 * GROUP;
 /// An answer reads the leaves that are not indexed yet, up to this many.
-const MAX_UNINDEXED: u64 = 4 * BATCH;
+const MAX_UNINDEXED: u64 = 256 * GROUP;
+/// The end of the stored position, in an index that has the table of names. Release 0.1.4 does not keep that table up
+/// to date. It rebuilds an index with this mark, and this release rebuilds one without it.
+const LAYOUT: &[u8] = b"names";
 /// The pause of an index that has caught up, so that entries share a write.
 const PAUSE: Duration = Duration::from_millis(250);
 /// The pause after repeated errors, such as those of a full disk.
@@ -61,13 +64,14 @@ impl Index {
         }
     }
 
-    /// Searches the first `size` leaves of `view`. `None`: the index is not ready.
-    pub fn answer(
+    /// Runs a `search` of the first `size` leaves of `view`, which gets the chain id and the key for its signature.
+    /// `None`: the index is not ready.
+    pub fn search<T>(
         &self,
         view: &View,
-        request: &v1::ListLeavesRequest,
         size: u64,
-    ) -> Option<v1::ListLeavesResponse> {
+        search: impl FnOnce(&index::Index<'_>, &Hash, &SigningKey) -> Result<T, StateError>,
+    ) -> Option<T> {
         let State::Open(records, indexed) = self.state.borrow().clone() else {
             return None;
         };
@@ -76,8 +80,8 @@ impl Index {
             indexed,
             state: view,
         };
-        let answer = (size <= indexed + MAX_UNINDEXED)
-            .then(|| index.answer(request, size, &self.chain_id, &self.key))?;
+        let answer =
+            (size <= indexed + MAX_UNINDEXED).then(|| search(&index, &self.chain_id, &self.key))?;
         answer
             .map_err(|error| {
                 self.state
@@ -134,6 +138,7 @@ impl Index {
                 &end.to_be_bytes()[..],
                 &view.checkpoint().header().epoch.to_be_bytes(),
                 &root.0,
+                LAYOUT,
             ];
             store.commit_block(&index::records(view, indexed..end)?, &position.concat())?;
             self.state.send_modify(|state| {
@@ -149,6 +154,11 @@ impl Index {
     fn check(&self, store: StateStore, view: &View) -> anyhow::Result<bool> {
         let (header, mut indexed) = (view.checkpoint().header(), 0);
         if let Some(mut position) = store.applied()? {
+            ensure!(
+                position.ends_with(LAYOUT),
+                "an earlier release has written it"
+            );
+            position.truncate(position.len() - LAYOUT.len());
             indexed = position.try_get_u64()?;
             // A power loss or a repair takes the state back for a while. A restart does so for good, in a new epoch.
             if header.epoch <= position.try_get_u64()? && header.tree_size < indexed {

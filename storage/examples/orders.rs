@@ -175,6 +175,7 @@ impl Node {
             nonce: u128::from(self.nonce).to_be_bytes(),
             not_after_ms: self.now_ms + 1_000_000,
             body,
+            values: Vec::new(),
         };
         entry::compose(&self.chain.id, draft, &self.key, &[])
     }

@@ -22,6 +22,7 @@ export const bodies: { [kind: string]: string } = {
   "unit-choices": "UnitChoices",
   "evidence": "Evidence",
   "named-value": "NamedValue",
+  "transaction": "Transaction",
   "code-issue": "CodeIssue",
   "status-order": "StatusOrder",
   "status-chunk": "StatusChunk",
@@ -56,6 +57,7 @@ export const messages: { [name: string]: Field[] } = {
     [3, "role", "Role", "角色", "Role"],
     [4, "seed_key", "bytes", "参与摇号的密钥", "Key for contributions"],
     [5, "seed_key_proof", "bytes", "参与摇号的密钥的证明", "Proof of the key for contributions"],
+    [6, "approver", "bytes", "登记事项的批准单位", "Approver of register writes"],
   ],
   AuthorKey: [
     [1, "author", "bytes"],
@@ -87,6 +89,7 @@ export const messages: { [name: string]: Field[] } = {
     [3, "kind", "EntryKind", "记录的种类", "Kind of entries"],
     [4, "through_height", "number", "截至区块", "Up to block"],
     [5, "before_ms", "number", "只清除此前的记录", "Only entries from before"],
+    [6, "values", "bytes", "登记事务中的内容", "Values in transactions"],
   ],
   CheckIn: [
     [1, "region", "text", "地区", "Region"],
@@ -364,6 +367,10 @@ export const messages: { [name: string]: Field[] } = {
     [3, "waiting_list", "number", "候补人数", "Waiting list"],
     [4, "then", "number", "未中签者参加的下一组别", "Next tier for those who are not drawn"],
   ],
+  Transaction: [
+    [1, "root", "bytes", "全部写入项的指纹", "Hash of all writes"],
+    [2, "writes", "Write[]", "写入项", "Writes"],
+  ],
   UnitChoice: [
     [1, "serial", "number", "序号", "Serial"],
     [2, "result", "ChoiceResult", "结果", "Result"],
@@ -374,6 +381,12 @@ export const messages: { [name: string]: Field[] } = {
     [2, "attempt", "number", "第几次摇号", "Attempt"],
     [3, "choices", "UnitChoice[]", "选择", "Choices"],
     [4, "document_hash", "bytes", "现场记录", "Minutes of the choice"],
+  ],
+  Write: [
+    [1, "name_hash", "bytes", "单位和名称的指纹", "Hash of author and name"],
+    [2, "version", "number", "版本", "Version"],
+    [3, "commitment", "bytes", "内容的指纹", "Hash of the value"],
+    [4, "restricted", "bool", "不公开", "Restricted"],
   ],
 };
 
@@ -409,6 +422,7 @@ export const enums: { [name: string]: { [value: number]: [zh: string, en: string
     15: ["选房", "Choices of winners"],
     20: ["文件存证", "Record of a document"],
     21: ["登记事项", "Value under a name"],
+    22: ["登记事务", "Register transaction"],
     30: ["发放健康码", "Issue of health codes"],
     31: ["赋码决定", "Order"],
     32: ["赋码决定所列的健康码", "Codes of an order"],

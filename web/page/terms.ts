@@ -178,6 +178,7 @@ export const kind = {
   "seed-contribution": ["提交随机数", "Contribution"],
   "status-chunk": ["赋码决定所列的健康码", "Codes of an order"],
   "status-order": ["赋码决定", "Order"],
+  "transaction": ["登记事务", "Register transaction"],
   "unit-choices": ["选房", "Choices of winners"],
   "unspecified": ["未选择", "Not chosen"],
 } as const;

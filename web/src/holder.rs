@@ -226,7 +226,14 @@ impl HeldCode {
     pub fn request(&self, step: usize, now_ms: f64) -> Option<Vec<u8>> {
         let (namespace, key) = self.keys(now_ms).into_iter().nth(step)?;
         let namespace = namespace.to_owned();
-        Some(v1::GetMapProofRequest { namespace, key }.encode_to_vec())
+        Some(
+            v1::GetMapProofRequest {
+                namespace,
+                key,
+                min_tree_size: 0,
+            }
+            .encode_to_vec(),
+        )
     }
 
     /// Verifies a node's answer to a [`HeldCode::request`].

@@ -153,6 +153,7 @@ pub fn name_request(author: &str, name: String, from_version: f64) -> Result<Vec
         author: hash("the office's id", author)?.to_bytes(),
         name,
         from_version: from_version as u64,
+        min_tree_size: 0,
     };
     Ok(request.encode_to_vec())
 }
@@ -162,7 +163,11 @@ pub fn name_request(author: &str, name: String, from_version: f64) -> Result<Vec
 pub fn latest_request(name_hashes: Vec<String>) -> Result<Vec<u8>, JsError> {
     let name_hashes = hashes(name_hashes)?;
     let name_hashes = name_hashes.iter().map(|name| name.to_bytes()).collect();
-    Ok(v1::BatchGetValuesRequest { name_hashes }.encode_to_vec())
+    Ok(v1::BatchGetValuesRequest {
+        name_hashes,
+        min_tree_size: 0,
+    }
+    .encode_to_vec())
 }
 
 fn hashes(texts: Vec<String>) -> Result<Vec<Hash>, Rejected> {

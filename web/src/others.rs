@@ -35,6 +35,7 @@ impl Lottery {
         let request = v1::GetMapProofRequest {
             namespace: UNCERTIFIED_NAMESPACE.to_owned(),
             key: others::key(&self.state)?.to_vec().into(),
+            min_tree_size: 0,
         };
         Some(request.encode_to_vec())
     }

@@ -132,6 +132,7 @@ impl Lottery {
         let request = v1::GetMapProofRequest {
             namespace: PLACE_NAMESPACE.to_owned(),
             key: place_key(&self.id, self.state.attempt, serial.into()).into(),
+            min_tree_size: 0,
         };
         request.encode_to_vec()
     }

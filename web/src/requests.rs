@@ -28,6 +28,7 @@ pub fn lottery(id: &str) -> Result<Vec<u8>, JsError> {
     let request = v1::GetMapProofRequest {
         namespace: cairn_ledger::apps::lottery::NAMESPACE.to_owned(),
         key: hash("the lottery's id", id)?.to_bytes(),
+        min_tree_size: 0,
     };
     Ok(request.encode_to_vec())
 }

@@ -86,6 +86,7 @@ impl Renewal {
         let request = v1::GetMapProofRequest {
             namespace: key.namespace().to_owned(),
             key: key.key().to_vec().into(),
+            min_tree_size: 0,
         };
         Some(request.encode_to_vec())
     }

@@ -49,7 +49,12 @@ impl Value {
 #[wasm_bindgen(js_name = askValue)]
 pub fn request(namespace: String, key: &str) -> Result<Vec<u8>, JsError> {
     let key = hex::decode(key).map_err(Rejected::new)?.into();
-    Ok(v1::GetMapProofRequest { namespace, key }.encode_to_vec())
+    Ok(v1::GetMapProofRequest {
+        namespace,
+        key,
+        min_tree_size: 0,
+    }
+    .encode_to_vec())
 }
 
 #[wasm_bindgen]

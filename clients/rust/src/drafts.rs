@@ -224,6 +224,7 @@ mod tests {
             envelope: canonical::encode(&envelope),
             body,
             signatures: signers.iter().map(sign).collect(),
+            values: Vec::new(),
         }
     }
 
@@ -252,6 +253,7 @@ mod tests {
             nonce: [1; 16],
             not_after_ms: 1,
             body: draft(v1::EntryKind::LotteryVoid, &[]).body,
+            values: Vec::new(),
         };
         let chain_id = Hash([5; 32]);
         let mut entry = entry::compose(&chain_id, made, &office_of(1), &[]);

@@ -59,5 +59,6 @@ pub fn new_draft(chain: &Chain, kind: v1::EntryKind, body: Bytes) -> Draft {
         nonce: system::random(),
         not_after_ms: system::now_ms().saturating_add(lifetime_ms(chain)),
         body,
+        values: Vec::new(),
     }
 }

@@ -261,6 +261,7 @@ impl Ledger {
             nonce: [7; 16],
             not_after_ms: EPOCH_MS + LIFETIME_MS / 2,
             body,
+            values: Vec::new(),
         };
         let keys: Vec<SigningKey> = signers.iter().map(|id| key(OFFICES + id)).collect();
         let approvers: Vec<&SigningKey> = keys[1..].iter().collect();
@@ -311,6 +312,7 @@ impl Ledger {
             nonce: u128::from(nonce).to_be_bytes(),
             not_after_ms: EPOCH_MS + LIFETIME_MS / 2,
             body,
+            values: Vec::new(),
         };
         let keys: Vec<SigningKey> = signers.iter().map(|id| key(OFFICES + id)).collect();
         let approvers: Vec<&SigningKey> = keys[1..].iter().collect();
@@ -336,6 +338,7 @@ impl Ledger {
             nonce: [0; 16],
             not_after_ms: 0,
             body,
+            values: Vec::new(),
         };
         self.signed_alone(draft, AUTHORITY, number)
     }
@@ -406,6 +409,7 @@ impl Ledger {
             nonce: nonce.try_into().unwrap(),
             not_after_ms: EPOCH_MS + LIFETIME_MS / 2,
             body,
+            values: Vec::new(),
         };
         entry::compose(&self.chain.id, draft, &key(author), &[])
     }

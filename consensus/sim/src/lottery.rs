@@ -121,6 +121,7 @@ impl Ledger {
             nonce: [0; 16],
             not_after_ms: EPOCH_MS + LIFETIME_MS / 2,
             body: canonical::encode(body),
+            values: Vec::new(),
         };
         let keys: Vec<_> = signers.iter().map(|number| key(*number)).collect();
         let approvers: Vec<_> = keys[1..].iter().collect();

@@ -105,13 +105,13 @@ impl ErasureGuard {
     }
 }
 
-/// The position of the body's block is not sufficient: after a change of leaders, an entry can be proposed
-/// twice.
+/// Whether a proposal has an erased body, or an erased value of a transaction. The position of the body's block is
+/// not sufficient: after a change of leaders, an entry can be proposed twice.
 pub(super) fn has_erased_body(store: &StateStore, entry: &Entry) -> bool {
     let EntryPayload::Normal(payload) = &entry.payload else {
         return false;
     };
     let proposal = v1::Proposal::decode(payload.0.clone()).unwrap_or_default();
     let mut entries = proposal.entries.iter();
-    entries.any(|entry| erasures::is_erased(store, &entry.envelope).unwrap_or(true))
+    entries.any(|entry| !erasures::parts(store, entry).is_ok_and(|erased| erased.is_empty()))
 }

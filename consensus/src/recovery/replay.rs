@@ -242,7 +242,7 @@ impl<'a> Replay<'a> {
     }
 }
 
-/// The header of a block, its hash, and its proposal. `None` if one of its bodies was erased.
+/// The header of a block, its hash, and its proposal. `None` if one of its bodies or values was erased.
 fn read(
     chain: &Chain,
     epochs: &Epochs,
@@ -271,5 +271,6 @@ fn read(
 
 fn is_erased(entry: &v1::SignedEntry) -> bool {
     let envelope = v1::Envelope::decode(&entry.envelope[..]);
-    entry.body.is_empty() && envelope.is_ok_and(|envelope| envelope.body_len > 0)
+    let lacks_body = entry.body.is_empty() && envelope.is_ok_and(|envelope| envelope.body_len > 0);
+    lacks_body || entry.values.iter().any(|value| value.is_empty())
 }

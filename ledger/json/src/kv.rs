@@ -1,7 +1,8 @@
-//! Registers: the verified versions under a name, an author's present values, and the value in an entry.
+//! Registers: the verified versions under a name, an author's present values, and the writes of an entry.
 
 use bytes::Bytes;
-use cairn_ledger::encoding::canonical;
+use cairn_ledger::apps::kv::recorded::{self, RecordedWrite};
+use cairn_ledger::apps::kv::value_id;
 use cairn_ledger::verify::facts::{Listing, ValueStatus};
 use cairn_ledger::verify::{Content, VerifiedName, Version};
 use cairn_proto::v1;
@@ -9,8 +10,12 @@ use serde_json::{Value, json};
 
 use crate::joined;
 
-/// The key under which an entry has the facts of its value.
+/// The key under which a `NAMED_VALUE` has the facts of its value.
 pub const KEY: &str = "named_value";
+/// The key under which a transaction says whether its values still hold.
+pub const TRANSACTION_KEY: &str = "transaction";
+/// The key under which an entry of either kind has its writes.
+pub const WRITES_KEY: &str = "writes";
 /// What a reader is told of the value in a rejected entry.
 pub const NEVER_HELD: &str = "this value never held: the rules rejected its entry";
 
@@ -23,6 +28,8 @@ pub(crate) fn facts(name: &VerifiedName) -> Value {
         "author": hex::encode(&name.author),
         "author_name": name.author_name,
         "author_revoked": name.author_revoked,
+        "approver": name.approver.as_ref().map(|approver| hex::encode(&approver.id)),
+        "approver_name": name.approver.as_ref().map(|approver| &approver.name),
         "name": name.name,
         "has_all_versions": name.has_all_versions(),
     });
@@ -48,8 +55,10 @@ fn version(version: Option<&Version>) -> Value {
         "commitment": state.map(|state| hex::encode(&state.commitment)),
         "entry_id": state.map(|state| hex::encode(&state.entry_id)),
         "leaf_index": state.map(|state| state.leaf_index),
+        "position": state.and_then(value_id).map(|id| id.position),
         "timestamp_ms": state.map(|state| state.timestamp_ms),
         "signed_by": version.map(|it| hex::encode(&it.signed_by)),
+        "approved_by": version.and_then(|version| version.approved_by.as_ref()).map(hex::encode),
         "erased_at_leaf": match content {
             Some(Content::Erased(leaf_index)) => Some(leaf_index),
             _ => None,
@@ -75,32 +84,59 @@ pub fn listing(listing: &Listing) -> Value {
     })
 }
 
-/// What an entry with a value under a name means. `body` is empty if it is not known.
-pub fn of_entry(standing: ValueStatus, body: &Bytes) -> Value {
+/// The keys that an entry of a register has beside its fields. `status` is `None` if the rules rejected the entry.
+/// `body` and `values` are verified, or empty.
+pub fn of_entry(
+    status: Option<ValueStatus>,
+    envelope: &v1::Envelope,
+    body: &Bytes,
+    values: &[Bytes],
+) -> Value {
     let standing = json!({
-        "standing": standing.key(),
-        "remark": standing.to_string(),
-        "latest_version": match standing {
-            ValueStatus::Replaced(version) => Some(version),
+        "standing": status.map_or("rejected", ValueStatus::key),
+        "remark": status.map_or_else(|| NEVER_HELD.to_owned(), |status| status.to_string()),
+        "latest_version": match status {
+            Some(ValueStatus::Replaced(version)) => Some(version),
             _ => None,
         },
     });
-    joined(standing, said(body))
+    let writes = recorded::writes(envelope, body, values);
+    let mut facts = json!({});
+    if envelope.kind() == v1::EntryKind::NamedValue {
+        let content = writes
+            .iter()
+            .flatten()
+            .find_map(|write| write.content.as_ref());
+        facts[KEY] = joined(
+            standing,
+            name_and_text(content, content.map(|content| content.version)),
+        );
+    } else {
+        facts[TRANSACTION_KEY] = standing;
+    }
+    // Null, and not an empty list, if the writes are unknown.
+    facts[WRITES_KEY] = writes
+        .map(|writes| writes.iter().map(write).collect::<Value>())
+        .into();
+    facts
 }
 
-/// Like [`of_entry`] for an entry that the rules rejected, which is no version.
-pub fn of_rejected(body: &Bytes) -> Value {
-    let standing = json!({ "standing": "rejected", "remark": NEVER_HELD, "latest_version": null });
-    joined(standing, said(body))
+/// One write of an entry. Its name and value are null if they are withheld or erased, or were not requested.
+pub fn write(write: &RecordedWrite) -> Value {
+    let content = write.content.as_ref();
+    let fields = json!({
+        "name_hash": write.name_hash.to_string(),
+        "position": write.position,
+        "is_public": write.is_public,
+        "value": content.map(|content| hex::encode(&content.value)),
+    });
+    joined(fields, name_and_text(content, write.version))
 }
 
-fn said(body: &Bytes) -> Value {
-    let put = canonical::decode::<v1::NamedValue>(body).ok();
-    let put = put.filter(|_| !body.is_empty());
-    let put = put.as_ref();
+fn name_and_text(content: Option<&v1::NamedValue>, version: Option<u64>) -> Value {
     json!({
-        "name": put.map(|put| &put.name),
-        "version": put.map(|put| put.version),
-        "text": put.and_then(|put| str::from_utf8(&put.value).ok()),
+        "name": content.map(|content| &content.name),
+        "version": version,
+        "text": content.and_then(|content| str::from_utf8(&content.value).ok()),
     })
 }

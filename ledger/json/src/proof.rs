@@ -151,11 +151,11 @@ fn chain_of(genesis: &Bytes) -> Result<Arc<Chain>, Unproven> {
 pub fn entry(entry: &VerifiedEntry, body: &Bytes) -> Value {
     let has_body = body.len() as u64 == entry.envelope.body_len;
     let not_shown = not_shown::of_receipt(entry.envelope.kind(), has_body);
-    joined(content(entry, body), limits(&not_shown))
+    joined(content(entry, body, &[]), limits(&not_shown))
 }
 
 /// What an entry says, and who signed it.
-fn content(entry: &VerifiedEntry, body: &Bytes) -> Value {
+fn content(entry: &VerifiedEntry, body: &Bytes, values: &[Bytes]) -> Value {
     let signer = |(key, purpose): &(Bytes, SignaturePurpose)| {
         let purpose = match purpose {
             SignaturePurpose::Approval => "approval",
@@ -166,7 +166,7 @@ fn content(entry: &VerifiedEntry, body: &Bytes) -> Value {
     let signers: Vec<Value> = entry.signers.iter().map(signer).collect();
     let kind = cairn_ledger::engine::kinds::of(entry.envelope.kind());
     let kind = kind.filter(|_| body.len() as u64 == entry.envelope.body_len);
-    let mut shown = json!({
+    let shown = json!({
         "kind": "entry",
         "entry_id": entry.id.to_string(),
         "leaf_index": entry.leaf_index,
@@ -176,17 +176,21 @@ fn content(entry: &VerifiedEntry, body: &Bytes) -> Value {
         "body": kind.and_then(|kind| write::message((kind.body)(), body)),
         "certificate": certificate(&entry.checkpoint),
     });
-    if let Some(standing) = ValueStatus::of(entry.envelope.kind(), entry.leaf_index, None) {
-        shown[kv::KEY] = kv::of_entry(standing, body);
+    match ValueStatus::of(entry.envelope.kind(), entry.leaf_index, None) {
+        Some(status) => joined(
+            shown,
+            kv::of_entry(Some(status), &entry.envelope, body, values),
+        ),
+        None => shown,
     }
-    shown
 }
 
 /// A verified entry of a listing, with what the node says about its block.
 pub fn listed(listed: &v1::Entry, verified: &VerifiedEntry) -> Value {
     let signed = listed.entry.as_ref();
     let body = signed.map(|signed| signed.body.clone()).unwrap_or_default();
-    let mut shown = content(verified, &body);
+    let values = signed.map_or(&[][..], |signed| &signed.values);
+    let mut shown = content(verified, &body, values);
     shown["height"] = listed.height.into();
     shown["timestamp_ms"] = listed.timestamp_ms.into();
     shown

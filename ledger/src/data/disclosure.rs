@@ -25,7 +25,9 @@ fn repeated(kind: EntryKind) -> Repeated {
         Appeal => Only(&["order_id"]),
         Evidence => Only(&["hash"]),
         NamedValue => Only(&["name_hash", "version"]),
-        BodyErasure => Only(&["entry_ids", "kind", "through_height"]),
+        // Only its values can be restricted, and they are not in the body.
+        Transaction => All,
+        BodyErasure => Only(&["entry_ids", "kind", "through_height", "values"]),
         // The roster has the row, and so its path.
         Redemption => Only(&[
             "lottery_id",
@@ -80,9 +82,11 @@ pub fn is_in_lottery_record(kind: EntryKind) -> bool {
 
 /// Whether nodes serve this body to everybody. They also serve a restricted one if a lottery's record
 /// needs it, and it has nothing that the map does not show. The map shows nothing of a rejected entry.
+/// The body of a transaction is always served, and each of its writes says whether its value is.
 pub fn is_served(envelope: &v1::Envelope, is_accepted: bool) -> bool {
     let kind = envelope.kind();
     envelope.visibility() == Visibility::Public
+        || kind == EntryKind::Transaction
         || (is_accepted && is_in_lottery_record(kind) && repeated(kind) == Repeated::All)
 }
 

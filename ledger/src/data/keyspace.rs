@@ -14,8 +14,11 @@ pub const TILE: u8 = b't';
 pub const ENTRY: u8 = b'e';
 /// Bodies of entries: height (8) ‖ position (4) → body. They are stored separately because they are
 /// long and often not needed. An empty body has no record, an erased one an empty record, though
-/// after an erasure of its kind not at once.
+/// after an erasure of its kind not at once. The values of a transaction follow its body: height (8) ‖ position (4) ‖
+/// position of the write (2) → value, or an empty record once it is erased.
 pub const BODY: u8 = b'b';
+/// Paths of an accepted transaction with several writes: leaf index (8) ‖ segment (1) → see `records::values`.
+pub const WRITE_PATHS: u8 = b'w';
 /// Leaves of the log: leaf index (8) → height (8) ‖ position (4) ‖ the hash of the header before
 /// that block (32).
 pub const LEAF: u8 = b'l';

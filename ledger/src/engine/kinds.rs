@@ -20,7 +20,7 @@ pub use crate::runtime::rule::Kind;
 static APPS: [&[Kind]; 7] = [
     &lottery::rules::KINDS,
     &evidence::KINDS,
-    &kv::KINDS,
+    &kv::rules::KINDS,
     &code::rules::KINDS,
     &members::KINDS,
     &authors::KINDS,
@@ -78,8 +78,8 @@ pub(crate) fn apply(
     }
 }
 
-/// For an entry that is sent in bulk, whose rule no dry run applies: checks only the rules that the
-/// ledger's edition lacks.
+/// For an entry that is sent in bulk, whose rule a leader does not run: checks only the part that nodes
+/// apply at admission.
 pub(crate) fn check_later_rules(
     ctx: &mut Ctx<'_, '_>,
     entry: &AuthenticatedEntry<'_>,
@@ -128,7 +128,9 @@ mod tests {
     #[test]
     fn bodies_with_codes_blinds_or_identities_are_restricted_by_default() {
         for row in all() {
-            let expected = match is_personal((row.body)()) || row.kind == EntryKind::StatusOrder {
+            let expected = match is_personal((row.body)())
+                || [EntryKind::StatusOrder, EntryKind::Transaction].contains(&row.kind)
+            {
                 true => Visibility::Restricted,
                 false => Visibility::Public,
             };

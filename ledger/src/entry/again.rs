@@ -74,6 +74,7 @@ mod tests {
             nonce: [0; 16],
             not_after_ms: 0,
             body: Bytes::from_static(body),
+            values: Vec::new(),
         };
         let [one, two] = [1, 2].map(|n| SigningKey::from_bytes(&[n; 32]));
         let (appeal, ruling) = (v1::EntryKind::Appeal, v1::EntryKind::Ruling);

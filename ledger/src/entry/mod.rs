@@ -149,6 +149,8 @@ pub struct Draft {
     pub not_after_ms: u64,
     /// The canonical bytes of the kind's message.
     pub body: Bytes,
+    /// The values of a transaction. Other kinds have none.
+    pub values: Vec<Bytes>,
 }
 
 /// Signs a draft with the keys of its author and of its co-signers.
@@ -207,6 +209,7 @@ fn composed<E>(
         envelope,
         signatures,
         body: draft.body,
+        values: draft.values,
     })
 }
 

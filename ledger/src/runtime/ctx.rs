@@ -81,6 +81,8 @@ pub(crate) struct Ctx<'a, 's> {
     pub edition: Edition,
     /// The leaf index that the current entry gets if it is accepted.
     pub leaf_index: u64,
+    /// The position that the current entry gets among the recorded entries of the block.
+    pub position: u32,
     /// Indexes, and the changes by earlier entries of this block.
     pub state: &'a mut Overlay<'s>,
     /// The tags of open rosters that this node has cached.
@@ -137,6 +139,7 @@ impl<'a, 's> Ctx<'a, 's> {
             height,
             edition: chain.genesis.rules_version.into(),
             leaf_index: 0,
+            position: 0,
             state,
             rosters: caches.rosters,
             cache: caches.map,
@@ -250,6 +253,13 @@ impl<'a, 's> Ctx<'a, 's> {
                 Ok(())
             }
             Purpose::DryRun { .. } => Err(RuleError::DryRunEnds),
+        }
+    }
+
+    /// Like [`Ctx::charge_work`], for work that is cheap enough for a dry run.
+    pub(crate) fn charge_light_work(&mut self, weight: u64) {
+        if let Purpose::Block { work, .. } = &mut self.purpose {
+            *work += weight;
         }
     }
 

@@ -25,6 +25,8 @@ pub(crate) struct AuthenticatedEntry<'a> {
     pub id: Hash,
     pub envelope: &'a v1::Envelope,
     pub body: &'a Bytes,
+    /// The values of a transaction.
+    pub values: &'a [Bytes],
     /// The author's id, 32 bytes.
     pub author: Bytes,
     /// The ids of the co-signers, each once.
@@ -44,8 +46,11 @@ pub struct Kind {
     /// Who is shown the body unless its author chooses otherwise. Restricted: the body can contain
     /// a health code, a blind, or something else that points to a person.
     pub visibility: Visibility,
-    /// Whether such entries are large, sent by the thousand, and need no approval.
+    /// Whether such entries are large, sent by the thousand, and usually need no approval. A leader does not run their
+    /// rule before it queues them.
     pub bulk: bool,
+    /// Whether a dry run applies the whole rule. For most bulk kinds, that would cost too much.
+    pub has_dry_run: bool,
     /// Whether the body may be erased. Nothing reads it again after it was applied: the map
     /// contains everything that follows from it.
     pub erasable: bool,
@@ -54,7 +59,8 @@ pub struct Kind {
     pub(crate) rule: Rule,
     /// The checks of the rule that need only the body, and hold in every edition. Clients apply them before they sign.
     pub(crate) field_checks: FieldChecks,
-    /// For a bulk kind: the cheap part of the rules that earlier editions lack, which nodes apply at admission.
+    /// For a bulk kind: the cheap part of the rule that nodes apply at admission, because a block would leave the entry
+    /// out, or because earlier editions lack it.
     pub(crate) later_rules: Option<Rule>,
     /// The reasons for which the rule gives no details, and the function that finds them later.
     pub(crate) explainer: Option<(&'static [RejectReason], Explainer)>,
@@ -101,7 +107,18 @@ impl Kind {
     }
 
     pub(crate) const fn bulk(self) -> Kind {
-        Kind { bulk: true, ..self }
+        Kind {
+            bulk: true,
+            has_dry_run: false,
+            ..self
+        }
+    }
+
+    pub(crate) const fn with_dry_run(self) -> Kind {
+        Kind {
+            has_dry_run: true,
+            ..self
+        }
     }
 
     pub(crate) const fn erasable(self) -> Kind {
@@ -147,6 +164,7 @@ macro_rules! kind {
             about: $crate::runtime::rule::first_name(&[$(stringify!($about))?]),
             visibility: cairn_proto::v1::Visibility::$visibility,
             bulk: false,
+            has_dry_run: true,
             erasable: false,
             erasable_since: $crate::edition::Feature::ORIGINAL,
             explainer: None,
@@ -213,7 +231,15 @@ pub(crate) fn decode_body<M: Message + Default + Described>(
     ctx: &Ctx<'_, '_>,
     entry: &AuthenticatedEntry<'_>,
 ) -> Result<M, Rejection> {
-    canonical::decode_in(ctx.edition.number(), entry.body).map_err(malformed)
+    decode_in_block(ctx, entry.body)
+}
+
+/// Like [`decode_body`], for any message that an entry carries.
+pub(crate) fn decode_in_block<M: Message + Default + Described>(
+    ctx: &Ctx<'_, '_>,
+    bytes: &Bytes,
+) -> Result<M, Rejection> {
+    canonical::decode_in(ctx.edition.number(), bytes).map_err(malformed)
 }
 
 /// Decodes a body for [`FieldChecks`].

@@ -73,6 +73,7 @@ pub(crate) fn authenticate<'a>(
         id: entry.id,
         envelope: &entry.envelope,
         body: entry.body(),
+        values: &entry.signed.values,
         author,
         approvals,
     }))

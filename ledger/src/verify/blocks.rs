@@ -14,6 +14,7 @@ use prost::Message as _;
 use crate::data::checkpoint::{CertifiedCheckpoint, header_hash};
 use crate::data::header::{self, HeaderError};
 use crate::data::log::{self, TreeId};
+use crate::data::transaction;
 use crate::engine::apply::outcomes_root;
 use crate::hash::{self, Hash};
 
@@ -32,7 +33,7 @@ pub enum BlockError {
     /// An entry is missing, or is not that of its outcome.
     #[error("the entries are not those that the outcomes name")]
     Entries,
-    /// A body is not the one that its envelope commits to.
+    /// A body or a value is not the one that its envelope commits to.
     #[error("the body of entry {0} is not the one that the entry commits to")]
     Body(Hash),
     /// The accepted entries with their signatures do not give the header's log.
@@ -50,7 +51,7 @@ pub struct BlockEntry {
     pub id: Hash,
     /// The decoded envelope.
     pub envelope: v1::Envelope,
-    /// The entry. Its signatures are not verified. Its body is the right one, or is empty.
+    /// The entry. Its signatures are not verified. Its body and each of its values are the right ones, or are empty.
     pub signed: v1::SignedEntry,
     /// Its leaf, or why it was rejected.
     pub outcome: v1::Outcome,
@@ -180,6 +181,8 @@ fn block_entry(
     if !signed.body.is_empty() && envelope.body_hash != hash::plain(&signed.body).0[..] {
         return Err(BlockError::Body(id));
     }
+    transaction::check_served(&envelope, &signed.body, &signed.values)
+        .map_err(|_| BlockError::Body(id))?;
     Ok(BlockEntry {
         id,
         envelope,

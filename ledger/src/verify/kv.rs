@@ -1,21 +1,25 @@
 //! Verifies the proof of the values under a name.
 //!
 //! The map proves the state of the latest version, and each state has the hash of the one before. A state has the id
-//! of its entry, which commits to the body. So no version can be left out, changed or added.
+//! of its entry, which commits to the value: as its body, or through the path of a write in a transaction. So no
+//! version can be left out, changed or added.
+
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
 
 use bytes::Bytes;
 use cairn_proto::schema::Described;
-use cairn_proto::v1::{self, Visibility};
+use cairn_proto::v1::{self, EntryKind, SignaturePurpose, Visibility};
 use prost::Message;
 
 use super::{VerifyError, certified, check_body};
 use crate::apps::kv::decide::Latest;
-use crate::apps::kv::{check_name, latest_key, link, name_hash};
+use crate::apps::kv::{check_name, erasure_key, latest_key, link, name_hash};
 use crate::chain::Chain;
-use crate::data::admission;
 use crate::data::checkpoint::CertifiedCheckpoint;
 use crate::data::map::{self, map_key};
 use crate::data::records::erased::{self, ERASED_KINDS_NAMESPACE, ERASED_NAMESPACE, Position};
+use crate::data::{admission, log, transaction};
 use crate::encoding::canonical;
 use crate::hash::{self, Hash};
 use crate::runtime::signers;
@@ -29,12 +33,23 @@ pub struct VerifiedName {
     pub author_name: Option<String>,
     /// Whether the author's key is revoked.
     pub author_revoked: bool,
+    /// The author that had to co-sign every version, and has.
+    pub approver: Option<Approver>,
     /// The name.
     pub name: String,
     /// Consecutive versions; the last one is the latest. Empty: the name has none.
     pub versions: Vec<Version>,
     /// The certificate under which that is so.
     pub checkpoint: CertifiedCheckpoint,
+}
+
+/// The author that must co-sign another author's register writes.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Approver {
+    /// The approver's id.
+    pub id: Bytes,
+    /// The approver's name.
+    pub name: String,
 }
 
 impl VerifiedName {
@@ -57,11 +72,13 @@ pub struct Version {
     pub state: v1::KvState,
     /// The key with which the author signed it.
     pub signed_by: Bytes,
+    /// The key with which the author's approver co-signed it.
+    pub approved_by: Option<Bytes>,
     /// Whether everybody may read its value.
     pub is_public: bool,
     /// Its value, or why the proof lacks it.
     pub content: Content,
-    /// The name in its body. Empty unless the value is present.
+    /// The name. Empty unless the value is present.
     pub name: String,
 }
 
@@ -69,8 +86,7 @@ impl Version {
     /// What decides a write after it.
     pub fn as_latest(&self) -> Latest<'_> {
         Latest {
-            version: self.state.version,
-            commitment: &self.state.commitment,
+            state: &self.state,
             signed_by: &self.signed_by,
             is_public: self.is_public,
             is_erased: matches!(self.content, Content::Erased(_)),
@@ -131,6 +147,7 @@ pub fn own_kv(
     require(check_name(&proof.name).is_ok(), "valid name")?;
     let author = map_key(signers::NAMESPACE, &proof.author);
     let author: Option<v1::Author> = proven(&checkpoint, &author, proof.author_proof.as_ref())?;
+    let approver = approver(&checkpoint, author.as_ref(), proof.approver_proof.as_ref())?;
     let subject = name_hash(&proof.author, &proof.name);
     let latest: Option<v1::KvState> =
         proven(&checkpoint, &latest_key(&subject), proof.latest.as_ref())?;
@@ -163,7 +180,12 @@ pub fn own_kv(
                 && (state.version == 1) == state.previous.is_empty();
             require(is_numbered, "consecutive numbers of versions")?;
             expected = state.previous.clone();
-            versions.push(version(chain, under, &subject, page, given, state)?);
+            let entry = VersionEntry::read(chain, given, &state)?;
+            match (&approver, &entry.approved_by) {
+                (Some(_), None) => return Err(VerifyError::Missing("approval of a version")),
+                (None, Some(_)) => return Err(VerifyError::Missing("use for an approval")),
+                _ => versions.push(version(under, &subject, page, given, &entry, state)?),
+            }
         }
     }
     versions.reverse();
@@ -171,14 +193,36 @@ pub fn own_kv(
         author: proof.author.clone(),
         author_revoked: (author.as_ref()).is_some_and(|author| author.public_key.is_empty()),
         author_name: author.map(|author| author.name),
+        approver,
         name: proof.name.clone(),
         versions,
         checkpoint,
     })
 }
 
+fn approver(
+    checkpoint: &CertifiedCheckpoint,
+    author: Option<&v1::Author>,
+    proof: Option<&v1::MapProof>,
+) -> Result<Option<Approver>, VerifyError> {
+    let Some(id) = author
+        .map(|author| &author.approver)
+        .filter(|id| !id.is_empty())
+    else {
+        require(proof.is_none(), "use for an approver")?;
+        return Ok(None);
+    };
+    let record: Option<v1::Author> = proven(checkpoint, &map_key(signers::NAMESPACE, id), proof)?;
+    let name = record.ok_or(VerifyError::Missing("approver"))?.name;
+    Ok(Some(Approver {
+        id: id.clone(),
+        name,
+    }))
+}
+
 /// Verifies an answer of `BatchGetValues` under the certified checkpoint of its page. Returns the latest version of
-/// each of the first names, and of one at least.
+/// each of the first names, and of one at least. The response has no author's record, so the caller checks whether
+/// the versions need an approval.
 pub fn latest_values(
     chain: &Chain,
     checkpoint: &CertifiedCheckpoint,
@@ -189,13 +233,23 @@ pub fn latest_values(
     let has_proofs = (1..=name_hashes.len()).contains(&answer.proofs.len());
     require(has_proofs, "proof for the first names")?;
     let mut versions = page.versions.iter();
+    // Many versions share a transaction, whose signatures are most of the work.
+    let mut entries = BTreeMap::new();
     let latest = |(subject, proof)| {
-        let Some(state) = proven(checkpoint, &latest_key(subject), Some(proof))? else {
+        let Some(state) = proven::<v1::KvState>(checkpoint, &latest_key(subject), Some(proof))?
+        else {
             return Ok(None);
         };
         let given = versions.next().ok_or(VerifyError::Missing("version"))?;
-        let version = version(chain, checkpoint, subject, page, given, state)?;
-        verify_signature(chain, given).map(|()| Some(version))
+        let entry = match entries.entry(state.entry_id.clone()) {
+            Entry::Occupied(known) if state.count > 0 => known.into_mut(),
+            unknown => {
+                let entry = VersionEntry::read(chain, given, &state)?;
+                verify_signature(chain, given)?;
+                unknown.insert_entry(entry).into_mut()
+            }
+        };
+        version(checkpoint, subject, page, given, entry, state).map(Some)
     };
     name_hashes.iter().zip(&answer.proofs).map(latest).collect()
 }
@@ -210,65 +264,164 @@ fn verify_signature(chain: &Chain, given: &v1::KvVersion) -> Result<(), VerifyEr
     Ok(())
 }
 
-/// Verifies all but the author's signature.
+/// The entry of one or more versions. Its signatures are not verified.
+struct VersionEntry {
+    envelope: v1::Envelope,
+    approved_by: Option<Bytes>,
+}
+
+impl VersionEntry {
+    /// Checks that `given` has the entry that `state` names.
+    fn read(
+        chain: &Chain,
+        given: &v1::KvVersion,
+        state: &v1::KvState,
+    ) -> Result<VersionEntry, VerifyError> {
+        let entry = given.entry.as_ref().ok_or(VerifyError::Missing("entry"))?;
+        require(
+            state.entry_id == hash::plain(&entry.envelope).0[..],
+            "entry of a version",
+        )?;
+        let envelope = admission::check_envelope(&chain.id, &entry.envelope)?;
+        admission::check_signers(&envelope, &entry.signatures)?;
+        require(entry.signatures.len() <= 2, "use for an approval")?;
+        let is_bare = entry.values.is_empty() && (state.count == 0 || entry.body.is_empty());
+        require(is_bare, "use for the other writes of a transaction")?;
+        let mut signatures = entry.signatures.iter();
+        let approval =
+            signatures.find(|signature| signature.purpose() == SignaturePurpose::Approval);
+        // Copied, because a version can be kept for much longer than its response.
+        let approved_by = approval.map(|approval| Bytes::copy_from_slice(&approval.public_key));
+        require(
+            approved_by.as_ref() != Some(&envelope.author),
+            "approval by another key",
+        )?;
+        Ok(VersionEntry {
+            envelope,
+            approved_by,
+        })
+    }
+}
+
+/// Verifies that `entry` has written the version `state` under the name hash `subject`, and what its value is.
 fn version(
-    chain: &Chain,
     checkpoint: &CertifiedCheckpoint,
     subject: &Hash,
     page: &v1::KvPage,
     given: &v1::KvVersion,
+    entry: &VersionEntry,
     state: v1::KvState,
 ) -> Result<Version, VerifyError> {
-    let entry = given.entry.clone().unwrap_or_default();
-    let id = hash::plain(&entry.envelope);
-    require(state.entry_id == id.0[..], "entry of a version")?;
     // An older checkpoint would prove that the value was not erased before it existed.
     let is_covered = state.leaf_index < checkpoint.header().tree_size;
     require(is_covered, "checkpoint that covers a version")?;
-    let envelope = admission::check_envelope(&chain.id, &entry.envelope)?;
-    let is_about =
-        envelope.kind() == v1::EntryKind::NamedValue && envelope.subject == subject.0[..];
+    let envelope = &entry.envelope;
+    let (encoded, is_public) = if state.count == 0 {
+        let body = named_value_body(subject, given, envelope, &state)?;
+        (body, envelope.visibility() == Visibility::Public)
+    } else {
+        (
+            transaction_value(subject, given, envelope, &state)?,
+            !state.restricted,
+        )
+    };
+    let mut name = String::new();
+    let content = if encoded.is_empty() {
+        require(!is_public, "value of a public version")?;
+        missing_value(checkpoint, page, given, &state)?
+    } else {
+        require(given.erased.is_none(), "use for an erasure")?;
+        let value = canonical::decode::<v1::NamedValue>(encoded).map_err(|_| VerifyError::Body)?;
+        // So the signature shows the order of the values, whatever the members have certified.
+        require(value.version == state.version, "body of this version")?;
+        name = value.name;
+        Content::Present(value.value)
+    };
+    Ok(Version {
+        state,
+        signed_by: envelope.author.clone(),
+        approved_by: entry.approved_by.clone(),
+        is_public,
+        content,
+        name,
+    })
+}
+
+/// The verified body of a `NAMED_VALUE`, or nothing.
+fn named_value_body<'a>(
+    subject: &Hash,
+    given: &'a v1::KvVersion,
+    envelope: &v1::Envelope,
+    state: &v1::KvState,
+) -> Result<&'a [u8], VerifyError> {
+    let is_about = envelope.kind() == EntryKind::NamedValue && envelope.subject == subject.0[..];
     require(is_about, "entry about this name")?;
     require(
         state.commitment == envelope.body_hash,
         "entry with the commitment of its version",
     )?;
-    admission::check_signers(&envelope, &entry.signatures)?;
-    require(entry.signatures.len() == 1, "use for an approval")?;
-    let is_public = envelope.visibility() == Visibility::Public;
-    let mut name = String::new();
-    let content = if entry.body.is_empty() {
-        require(!is_public, "value of a public version")?;
-        let named = map_key(ERASED_NAMESPACE, &id.0);
-        let named: Option<v1::ErasedState> = proven(checkpoint, &named, given.erased.as_ref())?;
-        let kinds = map_key(ERASED_KINDS_NAMESPACE, &[]);
-        let kinds: Option<v1::ErasedKinds> =
-            proven(checkpoint, &kinds, page.erased_kinds.as_ref())?;
-        let position = Position::Leaf(state.leaf_index);
-        let covers = |kind: &v1::ErasedKind| {
-            erased::covers(kind, &envelope, position, || Err(())) == Ok(true)
-        };
-        let of_kind = kinds.unwrap_or_default().kinds.into_iter().find(covers);
-        let leaf = named.map(|it| it.leaf_index);
-        let leaf = leaf.or(of_kind.map(|it| it.leaf_index));
-        leaf.map_or(Content::Withheld, Content::Erased)
-    } else {
-        require(given.erased.is_none(), "use for an erasure")?;
-        check_body(&envelope, &entry.body)?;
-        let body = canonical::decode::<v1::NamedValue>(&entry.body);
-        let body = body.map_err(|_| VerifyError::Body)?;
-        // So the signature shows the order of the values, whatever the members have certified.
-        require(body.version == state.version, "body of this version")?;
-        name = body.name;
-        Content::Present(body.value)
-    };
-    Ok(Version {
-        state,
-        signed_by: envelope.author,
-        is_public,
-        content,
-        name,
-    })
+    require(
+        given.path.is_empty() && given.value.is_empty(),
+        "use for the path of a write",
+    )?;
+    let body = given.entry.as_ref().map_or(&[][..], |entry| &entry.body);
+    if !body.is_empty() {
+        check_body(envelope, body)?;
+    }
+    Ok(body)
+}
+
+/// The verified value of a write in a transaction, or nothing.
+fn transaction_value<'a>(
+    subject: &Hash,
+    given: &'a v1::KvVersion,
+    envelope: &v1::Envelope,
+    state: &v1::KvState,
+) -> Result<&'a [u8], VerifyError> {
+    require(
+        envelope.kind() == EntryKind::Transaction,
+        "transaction of a version",
+    )?;
+    let leaf = transaction::leaf_hash(&v1::Write {
+        name_hash: subject.to_bytes(),
+        version: state.version,
+        commitment: state.commitment.clone(),
+        restricted: state.restricted,
+    });
+    let root = Hash::from_slice(&envelope.subject).unwrap_or_default();
+    let included = log::read_path(&given.path).and_then(|path| {
+        transaction::TREE.verify_inclusion(
+            &leaf,
+            state.position.into(),
+            state.count.into(),
+            &path,
+            &root,
+        )
+    });
+    require(included.is_ok(), "path from a write to its transaction")?;
+    if !given.value.is_empty() && state.commitment != hash::plain(&given.value).0[..] {
+        return Err(VerifyError::Body);
+    }
+    Ok(&given.value)
+}
+
+/// Whether a restricted value that the proof lacks is erased, or only withheld.
+fn missing_value(
+    checkpoint: &CertifiedCheckpoint,
+    page: &v1::KvPage,
+    given: &v1::KvVersion,
+    state: &v1::KvState,
+) -> Result<Content, VerifyError> {
+    let named = map_key(ERASED_NAMESPACE, &erasure_key(state));
+    let named: Option<v1::ErasedState> = proven(checkpoint, &named, given.erased.as_ref())?;
+    let kinds = map_key(ERASED_KINDS_NAMESPACE, &[]);
+    let kinds: Option<v1::ErasedKinds> = proven(checkpoint, &kinds, page.erased_kinds.as_ref())?;
+    let covers =
+        |kind: &v1::ErasedKind| erased::covers_values(kind, Position::Leaf(state.leaf_index));
+    let of_kind = kinds.unwrap_or_default().kinds.into_iter().find(covers);
+    let leaf = named.map(|named| named.leaf_index);
+    let leaf = leaf.or(of_kind.map(|kind| kind.leaf_index));
+    Ok(leaf.map_or(Content::Withheld, Content::Erased))
 }
 
 fn require(holds: bool, lacking: &'static str) -> Result<(), VerifyError> {

@@ -28,7 +28,7 @@ pub mod public_rules;
 pub mod rollback;
 mod steps;
 
-pub use kv::{Content, VerifiedName, Version, kv};
+pub use kv::{Approver, Content, VerifiedName, Version, kv};
 pub use kv::{latest_values, own_kv};
 pub use steps::{Step, steps};
 
@@ -43,7 +43,7 @@ use crate::chain::{self, Chain};
 use crate::data::admission::{self, AdmissionError};
 use crate::data::checkpoint::{CertifiedCheckpoint, CertifyError};
 use crate::data::log::{self, TreeId};
-use crate::data::map;
+use crate::data::{map, transaction};
 use crate::encoding::canonical;
 use crate::encoding::file::{self, FileError};
 use crate::engine::genesis::GenesisError;
@@ -133,8 +133,8 @@ pub fn log_inclusion(
     )
 }
 
-/// Verifies a page of the log: that each entry is at its leaf, and that each body that is there is
-/// the entry's. `proofs` are those of the same leaves, in the same order. Height and time of the
+/// Verifies a page of the log: that each entry is at its leaf, and that each body or value that is there
+/// is the entry's. `proofs` are those of the same leaves, in the same order. Height and time of the
 /// entries stay the node's claim. The error comes with its leaf.
 ///
 /// Entries of kinds that came with a later edition of the rules are accepted, too: they are in the
@@ -169,6 +169,8 @@ fn listed(
     if !signed.body.is_empty() {
         check_body(&envelope, &signed.body)?;
     }
+    transaction::check_served(&envelope, &signed.body, &signed.values)
+        .map_err(AdmissionError::from)?;
     Ok(VerifiedEntry {
         id: hash::plain(bytes),
         leaf_index: proof.leaf_index,

@@ -13,6 +13,7 @@
 use cairn_proto::v1::{self, EntryKind, RejectReason};
 
 use crate::apps::health_codes::code;
+use crate::apps::kv;
 use crate::chain::Chain;
 use crate::data::admission::Admitted;
 use crate::data::keyspace;
@@ -41,6 +42,8 @@ enum Extent {
     WholeIfKnown,
     /// Who may make an entry about codes.
     Authorisation,
+    /// Whether the author's approver, if it has one, has co-signed a register write.
+    Approver,
     /// Only what holds for all entries: that their signers are registered, and that they have not expired.
     Signers,
 }
@@ -59,7 +62,8 @@ fn extent(kind: EntryKind) -> Extent {
         LotteryOpen | RosterChunk | RosterFreeze | RosterCorrection | DiceRoll => Extent::Signers,
         SeedContribution | BeaconRound | BatchResult | LotteryCertify => Extent::Signers,
         LotteryVoid | Objection | Ruling | Promotion | Redemption | UnitChoices => Extent::Signers,
-        Evidence | NamedValue | Unspecified => Extent::Signers,
+        NamedValue | Transaction => Extent::Approver,
+        Evidence | Unspecified => Extent::Signers,
     }
 }
 
@@ -162,6 +166,7 @@ fn decide(
             }
         }
         Extent::Authorisation => code::rules::authorise(ctx, &entry),
+        Extent::Approver => kv::rules::check_approval(ctx, &entry),
         Extent::Signers => Ok(()),
     }
 }

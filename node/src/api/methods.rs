@@ -71,6 +71,7 @@ static METHODS: &[Method] = &[
     row("/cairn.v1.LedgerService/GetMapProof",             ALL,      Read,   Any,     Messages::One,  Responses::One),
 
     row("/cairn.v1.IndexService/ListLeaves",               ALL,      Export, Members, Messages::One,  Responses::One),
+    row("/cairn.v1.IndexService/ListNames",                ALL,      Export, Members, Messages::One,  Responses::One),
     row("/cairn.v1.IndexService/BatchGetEntries",          ALL,      Export, Members, Messages::One,  Responses::One),
 
     row("/cairn.v1.LotteryService/GetLottery",             ALL,      Read,   Any,     Messages::One,  Responses::One),

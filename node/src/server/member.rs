@@ -7,7 +7,10 @@ use std::thread::JoinHandle;
 
 use anyhow::{Context as _, anyhow, ensure};
 use cairn_consensus::{Core, CoreConfig, Io, SnapshotRules, SystemClock, Timing};
+use cairn_files::folder_format;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::edition::TRANSACTIONS;
 use cairn_ledger::governance::epochs::{Epochs, MembershipStatus};
 use cairn_ledger::governance::members;
 use cairn_storage::{
@@ -15,7 +18,7 @@ use cairn_storage::{
 };
 use ed25519_dalek::SigningKey;
 use tokio::runtime::{Builder, Runtime};
-use tokio::sync::oneshot;
+use tokio::sync::{oneshot, watch};
 
 use super::panics;
 use crate::config::Config;
@@ -200,12 +203,34 @@ impl Member {
         core.learn_members(self.epochs.changes_after(0));
         panics::stop(core.stop_signal().clone());
         watchdog::start(core.clone())?;
+        tokio::spawn(record_format(core.certified(), self.data.clone()));
         tokio::spawn(follow_members(core.clone(), peers.clone(), self.data));
         tokio::spawn(log_membership_status(core.clone()));
         let notified = core.clone();
         peers.receive_notices(move |member, changes| notified.accept_notice_from(member, changes));
         peers.serve(Arc::new(core.clone()));
         Ok((peers, core))
+    }
+}
+
+/// Records the next stored format once the ledger has transactions. Until then, the node can be downgraded. An earlier
+/// release that starts before the file is written stops at the first block of that edition.
+async fn record_format(
+    mut certified: watch::Receiver<Option<Arc<CertifiedCheckpoint>>>,
+    data: PathBuf,
+) {
+    let has_transactions = |newest: &Option<Arc<CertifiedCheckpoint>>| {
+        newest
+            .as_ref()
+            .is_some_and(|newest| TRANSACTIONS.is_in(newest.header().rules_version))
+    };
+    if certified.wait_for(has_transactions).await.is_err() {
+        return;
+    }
+    let recorded =
+        tokio::task::spawn_blocking(move || folder_format::record_transactions(&data)).await;
+    if let Ok(Err(error)) = recorded {
+        tracing::warn!(%error, "cannot record the format of the data directory");
     }
 }
 

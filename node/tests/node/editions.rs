@@ -71,6 +71,7 @@ async fn order_state(
     let request = v1::GetMapProofRequest {
         namespace: ORDER_NAMESPACE.to_owned(),
         key: id.clone(),
+        min_tree_size: 0,
     };
     let mut ledger = LedgerServiceClient::new(channel);
     let receipt = ledger.get_map_proof(request).await?.into_inner().receipt;

@@ -158,6 +158,7 @@ async fn proofs_verify(cluster: &Cluster, channel: Channel, recorded: &Recorded,
     let request = v1::GetMapProofRequest {
         namespace: code::ERASED_NAMESPACE.to_owned(),
         key: recorded.status.entry_id.clone(),
+        min_tree_size: 0,
     };
     let proof = ledger.get_map_proof(request).await.unwrap().into_inner();
     let value = verify::map_receipt(cluster.chain(), &proof.receipt.unwrap()).unwrap();

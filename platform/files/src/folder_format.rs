@@ -9,13 +9,15 @@ use std::path::{Path, PathBuf};
 
 use crate::atomic_file::{self, Mode};
 
-/// The format that this program writes. The releases of 0.1.0 wrote the formats 1 to 3, without such a file, and
-/// 0.1.1 wrote format 4. In format 5, a crashed node's database lacks pages of the map.
+/// The format that this program writes, until a node's ledger has transactions. The releases of 0.1.0 wrote the formats
+/// 1 to 3, without such a file, and 0.1.1 wrote format 4. In format 5, a crashed node's database lacks pages of the map.
 ///
 /// A node must be able to go back to the previous release. So it may record a higher number, and write what that
 /// release cannot read, only once its ledger has reached an edition that this release does not know. The scenario
 /// `upgrade` tests that.
 const FORMAT: u32 = 5;
+/// The format of a node whose ledger has transactions, with records for their values and paths.
+const TRANSACTIONS_FORMAT: u32 = 6;
 
 /// The file's name.
 pub const FILE: &str = "format";
@@ -26,7 +28,7 @@ pub enum FormatError {
     /// A newer program has used the folder.
     #[error(
         "a newer version of Cairn has written {folder}: its format is {found}, and this program knows formats up \
-         to {FORMAT}. Nothing was changed; use the newer version"
+         to {TRANSACTIONS_FORMAT}. Nothing was changed; use the newer version"
     )]
     Newer {
         /// The folder.
@@ -50,13 +52,27 @@ pub enum FormatError {
 pub fn check_and_record(folder: &Path) -> Result<bool, FormatError> {
     let (is_new, path) = (check(folder)?, folder.join(FILE));
     if is_new {
-        record(folder, &path).map_err(|error| FormatError::Io(path, error))?;
+        record(folder, &path, FORMAT).map_err(|error| FormatError::Io(path, error))?;
     }
     Ok(is_new)
 }
 
 /// Like [`check_and_record`], but changes nothing.
 pub fn check(folder: &Path) -> Result<bool, FormatError> {
+    Ok(read(folder)? < FORMAT)
+}
+
+/// Records that a node's ledger has transactions, so that releases from before them refuse the folder.
+pub fn record_transactions(folder: &Path) -> Result<(), FormatError> {
+    let path = folder.join(FILE);
+    if read(folder)? < TRANSACTIONS_FORMAT {
+        record(folder, &path, TRANSACTIONS_FORMAT).map_err(|error| FormatError::Io(path, error))?;
+    }
+    Ok(())
+}
+
+/// The format of a folder that this program may use. 0: the folder has no such file.
+fn read(folder: &Path) -> Result<u32, FormatError> {
     let path = folder.join(FILE);
     let found = match fs::read(&path) {
         Ok(bytes) => String::from_utf8_lossy(&bytes).trim().parse(),
@@ -64,8 +80,7 @@ pub fn check(folder: &Path) -> Result<bool, FormatError> {
         Err(error) => return Err(FormatError::Io(path, error)),
     };
     match found {
-        Ok(FORMAT) => Ok(false),
-        Ok(..FORMAT) => Ok(true),
+        Ok(found @ ..=TRANSACTIONS_FORMAT) => Ok(found),
         Ok(found) => {
             let folder = folder.to_owned();
             Err(FormatError::Newer { folder, found })
@@ -75,7 +90,7 @@ pub fn check(folder: &Path) -> Result<bool, FormatError> {
 }
 
 /// Writes the file as a whole or not at all.
-fn record(folder: &Path, path: &Path) -> io::Result<()> {
+fn record(folder: &Path, path: &Path, format: u32) -> io::Result<()> {
     let _lock = crate::lock_folder(folder)?;
     let options = atomic_file::Options {
         temporary: &path.with_extension("part"),
@@ -83,7 +98,7 @@ fn record(folder: &Path, path: &Path) -> io::Result<()> {
         owner_of: None,
         sync: true,
     };
-    atomic_file::write(path, options, |file| writeln!(file, "{FORMAT}"))
+    atomic_file::write(path, options, |file| writeln!(file, "{format}"))
 }
 
 #[cfg(test)]
@@ -104,7 +119,7 @@ mod tests {
             assert_eq!(fs::read_to_string(&path).unwrap(), ours);
         }
         for (refused, is_newer) in [
-            (&*format!("{}\r\n", FORMAT + 1), true),
+            (&*format!("{}\r\n", TRANSACTIONS_FORMAT + 1), true),
             ("", false),
             ("x", false),
         ] {

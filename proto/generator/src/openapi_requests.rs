@@ -95,6 +95,7 @@ pub fn body_example(request: &str) -> Option<Value> {
         "BatchGetOwnBodiesRequest" => json!({
             "leaf_indexes": [17], "member": 1, "at_ms": 1_800_000_000_000_u64, "public_key": ID, "signature": ID.repeat(2),
         }),
+        "ListNamesRequest" => json!({ "author": ID }),
         "ListLeavesRequest" => json!({ "kinds": ["lottery-open"] }),
         "BatchGetInclusionProofsRequest" | "BatchGetEntriesRequest" => {
             json!({ "leaf_indexes": [0, 17] })

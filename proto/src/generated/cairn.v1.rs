@@ -57,6 +57,10 @@ pub struct SignedEntry {
     /// Canonical bytes of the message that the envelope's kind selects. Empty where the body is withheld or erased.
     #[prost(bytes = "bytes", tag = "3")]
     pub body: ::prost::bytes::Bytes,
+    /// Canonical bytes of a NamedValue for each write of a transaction, in their order; other kinds have none. A restricted
+    /// value is empty where it is withheld or erased. Since edition 10.
+    #[prost(bytes = "bytes", repeated, tag = "4")]
+    pub values: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
 }
 /// The data of an entry's leaf in the ledger's log, as canonical bytes.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -111,6 +115,8 @@ pub enum EntryKind {
     Evidence = 20,
     /// Body: NamedValue. Since edition 8.
     NamedValue = 21,
+    /// Body: Transaction. Since edition 10.
+    Transaction = 22,
     /// Body: CodeIssue.
     CodeIssue = 30,
     /// Body: StatusOrder.
@@ -177,6 +183,7 @@ impl EntryKind {
             Self::UnitChoices => "ENTRY_KIND_UNIT_CHOICES",
             Self::Evidence => "ENTRY_KIND_EVIDENCE",
             Self::NamedValue => "ENTRY_KIND_NAMED_VALUE",
+            Self::Transaction => "ENTRY_KIND_TRANSACTION",
             Self::CodeIssue => "ENTRY_KIND_CODE_ISSUE",
             Self::StatusOrder => "ENTRY_KIND_STATUS_ORDER",
             Self::StatusChunk => "ENTRY_KIND_STATUS_CHUNK",
@@ -220,6 +227,7 @@ impl EntryKind {
             "ENTRY_KIND_UNIT_CHOICES" => Some(Self::UnitChoices),
             "ENTRY_KIND_EVIDENCE" => Some(Self::Evidence),
             "ENTRY_KIND_NAMED_VALUE" => Some(Self::NamedValue),
+            "ENTRY_KIND_TRANSACTION" => Some(Self::Transaction),
             "ENTRY_KIND_CODE_ISSUE" => Some(Self::CodeIssue),
             "ENTRY_KIND_STATUS_ORDER" => Some(Self::StatusOrder),
             "ENTRY_KIND_STATUS_CHUNK" => Some(Self::StatusChunk),
@@ -1366,6 +1374,11 @@ pub struct BodyErasure {
     /// Since edition 7.
     #[prost(uint64, tag = "5")]
     pub before_ms: u64,
+    /// 34 bytes each, ascending: values in transactions, each as the entry's id and the position of the write (2 bytes,
+    /// big-endian, from 0). Absent if a kind is named.
+    /// Since edition 10.
+    #[prost(bytes = "bytes", tag = "6")]
+    pub values: ::prost::bytes::Bytes,
 }
 /// The map's value under ("erased kinds", empty).
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -1470,12 +1483,48 @@ pub struct KvState {
     /// Timestamp of its block. Since edition 8.
     #[prost(uint64, tag = "4")]
     pub timestamp_ms: u64,
-    /// 32 bytes: body_hash of its entry. Since edition 8.
+    /// 32 bytes: plain BLAKE3 of its NamedValue. Since edition 8.
     #[prost(bytes = "bytes", tag = "5")]
     pub commitment: ::prost::bytes::Bytes,
     /// 32 bytes: hash of the state of the version before. Absent in version 1. Since edition 8.
     #[prost(bytes = "bytes", tag = "6")]
     pub previous: ::prost::bytes::Bytes,
+    /// In a transaction: the position of its write, from 0. Since edition 10.
+    #[prost(uint32, tag = "7")]
+    pub position: u32,
+    /// The number of writes in its transaction. 0: its entry is a NAMED_VALUE. Since edition 10.
+    #[prost(uint32, tag = "8")]
+    pub count: u32,
+    /// In a transaction: whether its value is restricted. Since edition 10.
+    #[prost(bool, tag = "9")]
+    pub restricted: bool,
+}
+/// Writes several names of one author atomically. Everybody can read this body. The values are beside it, in
+/// SignedEntry.values, so that each value can be proven, withheld and erased by itself.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Transaction {
+    /// 32 bytes: the root of the Merkle tree of the writes. Since edition 10.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub root: ::prost::bytes::Bytes,
+    /// 1 to 1,000, in the order of their name hashes. Since edition 10.
+    #[prost(message, repeated, tag = "2")]
+    pub writes: ::prost::alloc::vec::Vec<Write>,
+}
+/// One write of a transaction.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Write {
+    /// 32 bytes: as in NamedValue. Since edition 10.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub name_hash: ::prost::bytes::Bytes,
+    /// 1 for a new name, and otherwise one more than its latest version. Since edition 10.
+    #[prost(uint64, tag = "2")]
+    pub version: u64,
+    /// 32 bytes: plain BLAKE3 of the NamedValue. Since edition 10.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub commitment: ::prost::bytes::Bytes,
+    /// Whether the value is restricted, and can be erased. Since edition 10.
+    #[prost(bool, tag = "4")]
+    pub restricted: bool,
 }
 /// The status of a health code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
@@ -1804,6 +1853,10 @@ pub struct Author {
     /// 48 bytes, BLS12-381 G1 compressed: proof of possession of seed_key.
     #[prost(bytes = "bytes", tag = "5")]
     pub seed_key_proof: ::prost::bytes::Bytes,
+    /// 32 bytes, or absent: the id of another author, who must co-sign each of this author's register writes. It never
+    /// changes. Since edition 10.
+    #[prost(bytes = "bytes", tag = "6")]
+    pub approver: ::prost::bytes::Bytes,
 }
 /// Gives an author another key and ends the previous one. Signed like a change of members.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -4757,6 +4810,10 @@ pub struct KvProof {
     /// At least one. Together they have consecutive versions, from the latest one back.
     #[prost(message, repeated, tag = "5")]
     pub pages: ::prost::alloc::vec::Vec<KvPage>,
+    /// The Author record of the author's approver, under the checkpoint of the first page. Present exactly if the author
+    /// has an approver.
+    #[prost(message, optional, tag = "6")]
+    pub approver_proof: ::core::option::Option<MapProof>,
 }
 /// Consecutive versions under one name.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -4764,7 +4821,7 @@ pub struct KvPage {
     /// The newest first. Empty only if the name has none.
     #[prost(message, repeated, tag = "1")]
     pub versions: ::prost::alloc::vec::Vec<KvVersion>,
-    /// The ErasedKinds in the map, or their absence. Present exactly if a version of this page has no body.
+    /// The ErasedKinds in the map, or their absence. Present exactly if a version of this page lacks its value.
     #[prost(message, optional, tag = "2")]
     pub erased_kinds: ::core::option::Option<MapProof>,
     /// The certified checkpoint of this page's proofs.
@@ -4780,12 +4837,19 @@ pub struct KvVersion {
     /// Its state in the map.
     #[prost(message, optional, tag = "1")]
     pub state: ::core::option::Option<KvState>,
-    /// Its entry. The body is empty if it is withheld or erased.
+    /// Its entry. The body of a NAMED_VALUE is empty if it is withheld or erased. A transaction has neither body nor
+    /// values here. In a response of BatchGetValues, a transaction is present only in the first of its versions.
     #[prost(message, optional, tag = "2")]
     pub entry: ::core::option::Option<SignedEntry>,
-    /// The entry's ErasedState in the map, or its absence. Present exactly if the body is empty.
+    /// The value's ErasedState in the map, or its absence. Present exactly if the value is withheld or erased.
     #[prost(message, optional, tag = "3")]
     pub erased: ::core::option::Option<MapProof>,
+    /// In a transaction: the inclusion path of the write under the envelope's subject, 32 bytes each.
+    #[prost(bytes = "bytes", repeated, tag = "4")]
+    pub path: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
+    /// Canonical bytes of a NamedValue. Only for a write in a transaction, and empty if it is withheld or erased.
+    #[prost(bytes = "bytes", tag = "5")]
+    pub value: ::prost::bytes::Bytes,
 }
 /// A proof with the genesis that it starts from: a verifier needs only the chain id. `cairn proof get` writes it as
 /// text (RFC 7468) with the label CAIRN PROOF.
@@ -6421,6 +6485,16 @@ pub struct Entry {
     /// 32 bytes: hash of the header before the entry's block, which the leaf contains.
     #[prost(bytes = "bytes", tag = "5")]
     pub parent_hash: ::prost::bytes::Bytes,
+    /// 32 bytes: the id of its author, which stays the same when the author's key is replaced. The map proves it, under
+    /// "author key" and the envelope's author.
+    #[prost(bytes = "bytes", tag = "6")]
+    pub author_id: ::prost::bytes::Bytes,
+    /// Whether its body is erased. The map proves that.
+    #[prost(bool, tag = "7")]
+    pub body_erased: bool,
+    /// In a transaction whose body is present: the positions of the erased values. The map proves that.
+    #[prost(uint32, repeated, tag = "8")]
+    pub erased_values: ::prost::alloc::vec::Vec<u32>,
 }
 /// The answer of GetEntry.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -6607,6 +6681,10 @@ pub struct GetMapProofRequest {
     /// The raw key.
     #[prost(bytes = "bytes", tag = "2")]
     pub key: ::prost::bytes::Bytes,
+    /// The least size of the certified log: leaf_index + 1 of a write that the response must cover. A node that is behind
+    /// waits for up to a second, and then fails with SIZE_NOT_REACHED. 0: any size.
+    #[prost(uint64, tag = "3")]
+    pub min_tree_size: u64,
 }
 /// The answer of GetMapProof.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -8422,10 +8500,11 @@ pub mod ledger_service_server {
 /// The request of ListLeaves.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListLeavesRequest {
-    /// The entry has one of these kinds. Empty: any kind.
+    /// The entry has one of these kinds. Empty: any kind. A search for NAMED_VALUE without TRANSACTION fails if it would
+    /// omit a transaction.
     #[prost(enumeration = "EntryKind", repeated, tag = "1")]
     pub kinds: ::prost::alloc::vec::Vec<i32>,
-    /// 32 bytes, or absent: the entry has this subject, or this id.
+    /// 32 bytes, or absent: the entry has this subject or this id, or is a transaction that writes this name hash.
     #[prost(bytes = "bytes", tag = "2")]
     pub subject: ::prost::bytes::Bytes,
     /// 32 bytes each: ids of authors, one of whom wrote or approved the entry. At most 16, and only without a subject.
@@ -8449,6 +8528,35 @@ pub struct ListLeavesResponse {
     pub public_key: ::prost::bytes::Bytes,
     /// 64 bytes, Ed25519: its signature of the request, the root of the searched log, and the leaves.
     #[prost(bytes = "bytes", tag = "3")]
+    pub signature: ::prost::bytes::Bytes,
+}
+/// The request of ListNames.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListNamesRequest {
+    /// 32 bytes: the author's id.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub author: ::prost::bytes::Bytes,
+    /// Index of the leaf at which the search begins: 0, or next_leaf of the previous response.
+    #[prost(uint64, tag = "2")]
+    pub start_leaf: u64,
+    /// Size of the log that is searched. 0: that of the newest certified checkpoint.
+    #[prost(uint64, tag = "3")]
+    pub tree_size: u64,
+}
+/// The response of ListNames.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListNamesResponse {
+    /// 32 bytes each, fewer than 11,000: the names whose first versions are in these leaves, in the order of the log.
+    #[prost(bytes = "bytes", repeated, tag = "1")]
+    pub name_hashes: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
+    /// start_leaf of the next request. 0: there are no more names.
+    #[prost(uint64, tag = "2")]
+    pub next_leaf: u64,
+    /// 32 bytes, Ed25519: the cosigning key of the member that responds.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub public_key: ::prost::bytes::Bytes,
+    /// 64 bytes, Ed25519: its signature of the request, the root of the searched log, next_leaf and the names.
+    #[prost(bytes = "bytes", tag = "4")]
     pub signature: ::prost::bytes::Bytes,
 }
 /// The request of BatchGetEntries.
@@ -8589,6 +8697,33 @@ pub mod index_service_client {
                 .insert(GrpcMethod::new("cairn.v1.IndexService", "ListLeaves"));
             self.inner.unary(req, path, codec).await
         }
+        /// Returns the hashes of the names that an author has created. Nothing proves that none is missing: unite the responses
+        /// of several institutions. BatchGetValues proves the values. Fails with INDEX_NOT_READY while the index is built.
+        /// HTTP: POST /api/v1/names
+        pub async fn list_names(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListNamesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListNamesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/cairn.v1.IndexService/ListNames",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("cairn.v1.IndexService", "ListNames"));
+            self.inner.unary(req, path, codec).await
+        }
         /// Returns the entries at some leaves. BatchGetInclusionProofs proves them.
         /// HTTP: POST /api/v1/leaves/entries
         pub async fn batch_get_entries(
@@ -8640,6 +8775,16 @@ pub mod index_service_server {
             request: tonic::Request<super::ListLeavesRequest>,
         ) -> std::result::Result<
             tonic::Response<super::ListLeavesResponse>,
+            tonic::Status,
+        >;
+        /// Returns the hashes of the names that an author has created. Nothing proves that none is missing: unite the responses
+        /// of several institutions. BatchGetValues proves the values. Fails with INDEX_NOT_READY while the index is built.
+        /// HTTP: POST /api/v1/names
+        async fn list_names(
+            &self,
+            request: tonic::Request<super::ListNamesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListNamesResponse>,
             tonic::Status,
         >;
         /// Returns the entries at some leaves. BatchGetInclusionProofs proves them.
@@ -8759,6 +8904,51 @@ pub mod index_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListLeavesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/cairn.v1.IndexService/ListNames" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListNamesSvc<T: IndexService>(pub Arc<T>);
+                    impl<
+                        T: IndexService,
+                    > tonic::server::UnaryService<super::ListNamesRequest>
+                    for ListNamesSvc<T> {
+                        type Response = super::ListNamesResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListNamesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as IndexService>::list_names(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListNamesSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -8946,6 +9136,10 @@ pub struct GetValueRequest {
     /// The name.
     #[prost(string, tag = "2")]
     pub name: ::prost::alloc::string::String,
+    /// The least size of the certified log: leaf_index + 1 of a write that the response must cover. A node that is behind
+    /// waits for up to a second, and then fails with SIZE_NOT_REACHED. 0: any size.
+    #[prost(uint64, tag = "3")]
+    pub min_tree_size: u64,
 }
 /// The answer of GetValue.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -8966,6 +9160,9 @@ pub struct ListVersionsRequest {
     /// next_from_version of the previous answer. 0: the first page.
     #[prost(uint64, tag = "3")]
     pub from_version: u64,
+    /// As in GetValueRequest.
+    #[prost(uint64, tag = "4")]
+    pub min_tree_size: u64,
 }
 /// The answer of ListVersions.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -8986,6 +9183,9 @@ pub struct BatchGetVersionsRequest {
     /// At most 1,000, 32 bytes each: as name_hash in NamedValue.
     #[prost(bytes = "bytes", repeated, tag = "1")]
     pub name_hashes: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
+    /// As in GetValueRequest.
+    #[prost(uint64, tag = "2")]
+    pub min_tree_size: u64,
 }
 /// The answer of BatchGetVersions.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -9003,6 +9203,9 @@ pub struct BatchGetValuesRequest {
     /// At most 1,000, 32 bytes each: as name_hash in NamedValue.
     #[prost(bytes = "bytes", repeated, tag = "1")]
     pub name_hashes: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
+    /// As in GetValueRequest.
+    #[prost(uint64, tag = "2")]
+    pub min_tree_size: u64,
 }
 /// The answer of BatchGetValues.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -9017,7 +9220,7 @@ pub struct BatchGetValuesResponse {
 /// The request of BatchGetOwnBodies.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct BatchGetOwnBodiesRequest {
-    /// At most 1,000: the leaves of versions that this author has put.
+    /// At most 1,000: the leaves of versions that this author has put or approved.
     #[prost(uint64, repeated, tag = "1")]
     pub leaf_indexes: ::prost::alloc::vec::Vec<u64>,
     /// The number of the member whose node is asked.
@@ -9032,6 +9235,9 @@ pub struct BatchGetOwnBodiesRequest {
     /// 64 bytes, Ed25519: its signature of the other fields, as docs/formats.md defines it.
     #[prost(bytes = "bytes", tag = "5")]
     pub signature: ::prost::bytes::Bytes,
+    /// For each leaf, the position of the write in its transaction, or 0 for a NAMED_VALUE. Empty: all positions are 0.
+    #[prost(uint32, repeated, tag = "6")]
+    pub positions: ::prost::alloc::vec::Vec<u32>,
 }
 /// The answer of BatchGetOwnBodies.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -9039,7 +9245,8 @@ pub struct BatchGetOwnBodiesResponse {
     /// The number of this node's member. If the request has another one, there are no bodies: sign it again for this one.
     #[prost(uint64, tag = "1")]
     pub member: u64,
-    /// In the order of the request. If they are long, only the first ones. An erased one is empty.
+    /// Canonical bytes of NamedValues, in the order of the request. If they are long, only the first ones. An erased one
+    /// is empty.
     #[prost(bytes = "bytes", repeated, tag = "2")]
     pub bodies: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
 }
@@ -9056,7 +9263,7 @@ pub mod kv_service_client {
     )]
     use tonic::codegen::*;
     use tonic::codegen::http::Uri;
-    /// The registers of authors, with proofs. To write to one, submit a NamedValue.
+    /// The registers of authors, with proofs. To write to one, submit a Transaction, or before edition 10 a NamedValue.
     #[derive(Debug, Clone)]
     pub struct KvServiceClient<T> {
         inner: tonic::client::Grpc<T>,
@@ -9241,7 +9448,8 @@ pub mod kv_service_client {
                 .insert(GrpcMethod::new("cairn.v1.KvService", "BatchGetValues"));
             self.inner.unary(req, path, codec).await
         }
-        /// Returns the bodies of an author's own versions, also restricted ones. Only over TLS, or on the node's machine.
+        /// Returns an author's values to that author or its approver, also restricted ones. Only over TLS, or on the node's
+        /// machine.
         /// HTTP: POST /api/v1/values/own
         pub async fn batch_get_own_bodies(
             &mut self,
@@ -9320,7 +9528,8 @@ pub mod kv_service_server {
             tonic::Response<super::BatchGetValuesResponse>,
             tonic::Status,
         >;
-        /// Returns the bodies of an author's own versions, also restricted ones. Only over TLS, or on the node's machine.
+        /// Returns an author's values to that author or its approver, also restricted ones. Only over TLS, or on the node's
+        /// machine.
         /// HTTP: POST /api/v1/values/own
         async fn batch_get_own_bodies(
             &self,
@@ -9330,7 +9539,7 @@ pub mod kv_service_server {
             tonic::Status,
         >;
     }
-    /// The registers of authors, with proofs. To write to one, submit a NamedValue.
+    /// The registers of authors, with proofs. To write to one, submit a Transaction, or before edition 10 a NamedValue.
     #[derive(Debug)]
     pub struct KvServiceServer<T> {
         inner: Arc<T>,

@@ -1,5 +1,5 @@
 /// All methods that are served over HTTP.
-pub static ROUTES: [Route; 29] = [
+pub static ROUTES: [Route; 30] = [
     Route { verb: "GET", path: "/api/v1/codes/{code}", method: "/cairn.v1.CodeStatusService/GetStatus", request: &schema::GET_STATUS_REQUEST, answer: &schema::GET_STATUS_RESPONSE },
     Route { verb: "POST", path: "/api/v1/codes", method: "/cairn.v1.CodeStatusService/BatchGetStatus", request: &schema::BATCH_GET_STATUS_REQUEST, answer: &schema::BATCH_GET_STATUS_RESPONSE },
     Route { verb: "GET", path: "/api/v1/authorities/{authority}/orders", method: "/cairn.v1.CodeStatusService/ListOrders", request: &schema::LIST_ORDERS_REQUEST, answer: &schema::LIST_ORDERS_RESPONSE },
@@ -19,6 +19,7 @@ pub static ROUTES: [Route; 29] = [
     Route { verb: "GET", path: "/api/v1/blocks/{height}", method: "/cairn.v1.LedgerService/GetBlock", request: &schema::GET_BLOCK_REQUEST, answer: &schema::GET_BLOCK_RESPONSE },
     Route { verb: "GET", path: "/api/v1/map/{namespace}/{key}", method: "/cairn.v1.LedgerService/GetMapProof", request: &schema::GET_MAP_PROOF_REQUEST, answer: &schema::GET_MAP_PROOF_RESPONSE },
     Route { verb: "POST", path: "/api/v1/leaves", method: "/cairn.v1.IndexService/ListLeaves", request: &schema::LIST_LEAVES_REQUEST, answer: &schema::LIST_LEAVES_RESPONSE },
+    Route { verb: "POST", path: "/api/v1/names", method: "/cairn.v1.IndexService/ListNames", request: &schema::LIST_NAMES_REQUEST, answer: &schema::LIST_NAMES_RESPONSE },
     Route { verb: "POST", path: "/api/v1/leaves/entries", method: "/cairn.v1.IndexService/BatchGetEntries", request: &schema::BATCH_GET_ENTRIES_REQUEST, answer: &schema::BATCH_GET_ENTRIES_RESPONSE },
     Route { verb: "GET", path: "/api/v1/kv/{author}", method: "/cairn.v1.KvService/GetValue", request: &schema::GET_VALUE_REQUEST, answer: &schema::GET_VALUE_RESPONSE },
     Route { verb: "GET", path: "/api/v1/kv/{author}/versions", method: "/cairn.v1.KvService/ListVersions", request: &schema::LIST_VERSIONS_REQUEST, answer: &schema::LIST_VERSIONS_RESPONSE },

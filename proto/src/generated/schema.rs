@@ -18,6 +18,7 @@ pub static ENTRY_KIND: Enum = Enum { values: &[
     Value { number: 15, name: "UNIT_CHOICES", doc: doc!("Body: UnitChoices. Since edition 4."), label: label!("Choices of winners", "选房", ""), since: 4 },
     Value { number: 20, name: "EVIDENCE", doc: doc!("Body: Evidence."), label: label!("Record of a document", "文件存证", ""), since: 1 },
     Value { number: 21, name: "NAMED_VALUE", doc: doc!("Body: NamedValue. Since edition 8."), label: label!("Value under a name", "登记事项", ""), since: 8 },
+    Value { number: 22, name: "TRANSACTION", doc: doc!("Body: Transaction. Since edition 10."), label: label!("Register transaction", "登记事务", ""), since: 10 },
     Value { number: 30, name: "CODE_ISSUE", doc: doc!("Body: CodeIssue."), label: label!("Issue of health codes", "发放健康码", ""), since: 1 },
     Value { number: 31, name: "STATUS_ORDER", doc: doc!("Body: StatusOrder."), label: label!("Order", "赋码决定", ""), since: 1 },
     Value { number: 32, name: "STATUS_CHUNK", doc: doc!("Body: StatusChunk."), label: label!("Codes of an order", "赋码决定所列的健康码", ""), since: 1 },
@@ -195,6 +196,7 @@ pub(crate) static SIGNED_ENTRY: Schema = Schema { name: "SignedEntry", doc: doc!
     Field { tag: 1, name: "envelope", doc: doc!("Canonical bytes of an Envelope."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: Some(&ENVELOPE) },
     Field { tag: 2, name: "signatures", doc: doc!("Ascending by (public_key, purpose). No signature that the rule does not ask for."), label: NO_LABEL, kind: Kind::Message(&SIGNATURE), repeated: true, ascending: true, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "body", doc: doc!("Canonical bytes of the message that the envelope's kind selects. Empty where the body is withheld or erased."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "values", doc: doc!("Canonical bytes of a NamedValue for each write of a transaction, in their order; other kinds have none. A restricted value is empty where it is withheld or erased. Since edition 10."), label: NO_LABEL, kind: Kind::Bytes, repeated: true, ascending: false, since: 10, choice: false, holds: Some(&NAMED_VALUE) },
 ] };
 impl Described for crate::v1::SignedEntry { fn schema() -> &'static Schema { &SIGNED_ENTRY } }
 pub(crate) static LOG_LEAF: Schema = Schema { name: "LogLeaf", doc: doc!("The data of an entry's leaf in the ledger's log, as canonical bytes."), label: NO_LABEL, fields: &[
@@ -445,6 +447,7 @@ pub(crate) static BODY_ERASURE: Schema = Schema { name: "BodyErasure", doc: doc!
     Field { tag: 3, name: "kind", doc: doc!("Instead of entry_ids: the kind whose restricted bodies are erased. cairn entry erase fills in this field and the next two from a date. Since edition 7."), label: label!("Kind of entries", "记录的种类", "按种类清除时填写，此时不填记录的编号。命令 cairn entry erase 可以根据日期填好这一项和下面两项。"), kind: Kind::Enum(&ENTRY_KIND), repeated: false, ascending: false, since: 7, choice: false, holds: None },
     Field { tag: 4, name: "through_height", doc: doc!("With a kind: the last block whose bodies are erased. Since edition 7."), label: label!("Up to block", "截至区块", "按种类清除时填写：清除到这个区块为止，包括这个区块。"), kind: Kind::Uint64, repeated: false, ascending: false, since: 7, choice: false, holds: None },
     Field { tag: 5, name: "before_ms", doc: doc!("With a kind: that block must be older than this time. So signers know without a node that nothing newer is erased. Since edition 7."), label: label!("Only entries from before", "只清除此前的记录", "按种类清除时填写：上面的区块必须早于这个时间。"), kind: Kind::Uint64, repeated: false, ascending: false, since: 7, choice: false, holds: None },
+    Field { tag: 6, name: "values", doc: doc!("34 bytes each, ascending: values in transactions, each as the entry's id and the position of the write (2 bytes, big-endian, from 0). Absent if a kind is named. Since edition 10."), label: label!("Values in transactions", "登记事务中的内容", "要清除的内容：每项是记录的编号，后接它在登记事务中的位置。命令 cairn entry erase 可以根据名称填好这一项。"), kind: Kind::Bytes, repeated: false, ascending: true, since: 10, choice: false, holds: None },
 ] };
 impl Described for crate::v1::BodyErasure { fn schema() -> &'static Schema { &BODY_ERASURE } }
 pub(crate) static ERASED_KINDS: Schema = Schema { name: "ErasedKinds", doc: doc!("The map's value under (\"erased kinds\", empty)."), label: NO_LABEL, fields: &[
@@ -489,10 +492,25 @@ pub(crate) static KV_STATE: Schema = Schema { name: "KvState", doc: doc!("The ma
     Field { tag: 2, name: "entry_id", doc: doc!("32 bytes: id of its entry. Since edition 8."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
     Field { tag: 3, name: "leaf_index", doc: doc!("Index in the log of its entry. Since edition 8."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 8, choice: false, holds: None },
     Field { tag: 4, name: "timestamp_ms", doc: doc!("Timestamp of its block. Since edition 8."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 8, choice: false, holds: None },
-    Field { tag: 5, name: "commitment", doc: doc!("32 bytes: body_hash of its entry. Since edition 8."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
+    Field { tag: 5, name: "commitment", doc: doc!("32 bytes: plain BLAKE3 of its NamedValue. Since edition 8."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
     Field { tag: 6, name: "previous", doc: doc!("32 bytes: hash of the state of the version before. Absent in version 1. Since edition 8."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
+    Field { tag: 7, name: "position", doc: doc!("In a transaction: the position of its write, from 0. Since edition 10."), label: NO_LABEL, kind: Kind::Uint32, repeated: false, ascending: false, since: 10, choice: false, holds: None },
+    Field { tag: 8, name: "count", doc: doc!("The number of writes in its transaction. 0: its entry is a NAMED_VALUE. Since edition 10."), label: NO_LABEL, kind: Kind::Uint32, repeated: false, ascending: false, since: 10, choice: false, holds: None },
+    Field { tag: 9, name: "restricted", doc: doc!("In a transaction: whether its value is restricted. Since edition 10."), label: NO_LABEL, kind: Kind::Bool, repeated: false, ascending: false, since: 10, choice: false, holds: None },
 ] };
 impl Described for crate::v1::KvState { fn schema() -> &'static Schema { &KV_STATE } }
+pub(crate) static TRANSACTION: Schema = Schema { name: "Transaction", doc: doc!("Writes several names of one author atomically. Everybody can read this body. The values are beside it, in SignedEntry.values, so that each value can be proven, withheld and erased by itself."), label: label!("Register transaction", "登记事务", "在本单位的登记簿中，同时写入一个或多个名称的最新内容。要么全部生效，要么都不生效。"), fields: &[
+    Field { tag: 1, name: "root", doc: doc!("32 bytes: the root of the Merkle tree of the writes. Since edition 10."), label: label!("Hash of all writes", "全部写入项的指纹", "由全部写入项算出，是公开的。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 10, choice: false, holds: None },
+    Field { tag: 2, name: "writes", doc: doc!("1 to 1,000, in the order of their name hashes. Since edition 10."), label: label!("Writes", "写入项", "每个名称一项，一次最多 1,000 项。"), kind: Kind::Message(&WRITE), repeated: true, ascending: false, since: 10, choice: false, holds: None },
+] };
+impl Described for crate::v1::Transaction { fn schema() -> &'static Schema { &TRANSACTION } }
+pub(crate) static WRITE: Schema = Schema { name: "Write", doc: doc!("One write of a transaction."), label: label!("Write", "写入项", "登记事务中对一个名称的写入。"), fields: &[
+    Field { tag: 1, name: "name_hash", doc: doc!("32 bytes: as in NamedValue. Since edition 10."), label: label!("Hash of author and name", "单位和名称的指纹", "由单位编号和名称算出，是公开的。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 10, choice: false, holds: None },
+    Field { tag: 2, name: "version", doc: doc!("1 for a new name, and otherwise one more than its latest version. Since edition 10."), label: label!("Version", "版本", "新名称是 1，以后每次加 1。"), kind: Kind::Uint64, repeated: false, ascending: false, since: 10, choice: false, holds: None },
+    Field { tag: 3, name: "commitment", doc: doc!("32 bytes: plain BLAKE3 of the NamedValue. Since edition 10."), label: label!("Hash of the value", "内容的指纹", "由名称、版本和内容算出，是公开的。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 10, choice: false, holds: None },
+    Field { tag: 4, name: "restricted", doc: doc!("Whether the value is restricted, and can be erased. Since edition 10."), label: label!("Restricted", "不公开", "不公开的内容以后可以清除，公开的内容永远不能清除。"), kind: Kind::Bool, repeated: false, ascending: false, since: 10, choice: false, holds: None },
+] };
+impl Described for crate::v1::Write { fn schema() -> &'static Schema { &WRITE } }
 pub(crate) static MEMBER: Schema = Schema { name: "Member", doc: doc!("An institution that runs one node and cosigns headers."), label: label!("Member", "成员机构", "运行一个节点，并参与认证账本的机构。"), fields: &[
     Field { tag: 1, name: "raft_id", doc: doc!("The node's number, from 1. It is never used again: a replaced node gets a new one."), label: label!("Member number", "成员编号", "节点的编号，用过的不再使用。变更成员机构时，新加入的填 0，由账本编号。"), kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "institution", doc: doc!("The institution's name. Members with the same name are one institution when a policy is checked for safety."), label: label!("Institution", "机构名称", "检查签名规则是否安全时，名称相同的成员算作同一家机构。"), kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
@@ -573,6 +591,7 @@ pub(crate) static AUTHOR: Schema = Schema { name: "Author", doc: doc!("An author
     Field { tag: 3, name: "role", doc: doc!("The author's role."), label: label!("Role", "角色", "角色决定该单位可以提交和批准哪些记录。"), kind: Kind::Enum(&ROLE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 4, name: "seed_key", doc: doc!("96 bytes, BLS12-381 G2 compressed: signs contributions to lottery seeds. Absent: it contributes to none."), label: label!("Key for contributions", "参与摇号的密钥", "该单位用它为摇号提供随机数。不填表示不参与任何摇号。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 5, name: "seed_key_proof", doc: doc!("48 bytes, BLS12-381 G1 compressed: proof of possession of seed_key."), label: label!("Proof of the key for contributions", "参与摇号的密钥的证明", "证明该单位确实持有这个密钥，由该单位提供。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 6, name: "approver", doc: doc!("32 bytes, or absent: the id of another author, who must co-sign each of this author's register writes. It never changes. Since edition 10."), label: label!("Approver of register writes", "登记事项的批准单位", "该单位写入登记簿的每一项内容，都须由这家单位批准。登记后不能更改。不填表示无须批准。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 10, choice: false, holds: None },
 ] };
 impl Described for crate::v1::Author { fn schema() -> &'static Schema { &AUTHOR } }
 pub(crate) static AUTHOR_REKEY: Schema = Schema { name: "AuthorRekey", doc: doc!("Gives an author another key and ends the previous one. Signed like a change of members."), label: label!("New key of an author", "更换单位密钥", "给一家单位换上新的签名密钥，原来的随即失效。须由现任成员机构按签名规则签名。"), fields: &[
@@ -839,19 +858,22 @@ pub(crate) static KV_PROOF: Schema = Schema { name: "KvProof", doc: doc!("Proves
     Field { tag: 3, name: "author_proof", doc: doc!("The Author in the map, or its absence, under the checkpoint of the first page."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 4, name: "latest", doc: doc!("The latest KvState in the map, or its absence, under that checkpoint."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 5, name: "pages", doc: doc!("At least one. Together they have consecutive versions, from the latest one back."), label: NO_LABEL, kind: Kind::Message(&KV_PAGE), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 6, name: "approver_proof", doc: doc!("The Author record of the author's approver, under the checkpoint of the first page. Present exactly if the author has an approver."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::KvProof { fn schema() -> &'static Schema { &KV_PROOF } }
 pub(crate) static KV_PAGE: Schema = Schema { name: "KvPage", doc: doc!("Consecutive versions under one name."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "versions", doc: doc!("The newest first. Empty only if the name has none."), label: NO_LABEL, kind: Kind::Message(&KV_VERSION), repeated: true, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 2, name: "erased_kinds", doc: doc!("The ErasedKinds in the map, or their absence. Present exactly if a version of this page has no body."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "erased_kinds", doc: doc!("The ErasedKinds in the map, or their absence. Present exactly if a version of this page lacks its value."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "checkpoint", doc: doc!("The certified checkpoint of this page's proofs."), label: NO_LABEL, kind: Kind::Message(&CHECKPOINT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 4, name: "epoch_changes", doc: doc!("As in Receipt."), label: NO_LABEL, kind: Kind::Message(&EPOCH_CHANGE), repeated: true, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::KvPage { fn schema() -> &'static Schema { &KV_PAGE } }
 pub(crate) static KV_VERSION: Schema = Schema { name: "KvVersion", doc: doc!("One version under a name."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "state", doc: doc!("Its state in the map."), label: NO_LABEL, kind: Kind::Message(&KV_STATE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 2, name: "entry", doc: doc!("Its entry. The body is empty if it is withheld or erased."), label: NO_LABEL, kind: Kind::Message(&SIGNED_ENTRY), repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 3, name: "erased", doc: doc!("The entry's ErasedState in the map, or its absence. Present exactly if the body is empty."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "entry", doc: doc!("Its entry. The body of a NAMED_VALUE is empty if it is withheld or erased. A transaction has neither body nor values here. In a response of BatchGetValues, a transaction is present only in the first of its versions."), label: NO_LABEL, kind: Kind::Message(&SIGNED_ENTRY), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "erased", doc: doc!("The value's ErasedState in the map, or its absence. Present exactly if the value is withheld or erased."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "path", doc: doc!("In a transaction: the inclusion path of the write under the envelope's subject, 32 bytes each."), label: NO_LABEL, kind: Kind::Bytes, repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 5, name: "value", doc: doc!("Canonical bytes of a NamedValue. Only for a write in a transaction, and empty if it is withheld or erased."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: Some(&NAMED_VALUE) },
 ] };
 impl Described for crate::v1::KvVersion { fn schema() -> &'static Schema { &KV_VERSION } }
 pub(crate) static PROOF_FILE: Schema = Schema { name: "ProofFile", doc: doc!("A proof with the genesis that it starts from: a verifier needs only the chain id. `cairn proof get` writes it as text (RFC 7468) with the label CAIRN PROOF."), label: NO_LABEL, fields: &[
@@ -1150,6 +1172,9 @@ pub(crate) static ENTRY: Schema = Schema { name: "Entry", doc: doc!("An accepted
     Field { tag: 3, name: "height", doc: doc!("Height of its block."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 4, name: "timestamp_ms", doc: doc!("Timestamp of its block."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 5, name: "parent_hash", doc: doc!("32 bytes: hash of the header before the entry's block, which the leaf contains."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 6, name: "author_id", doc: doc!("32 bytes: the id of its author, which stays the same when the author's key is replaced. The map proves it, under \"author key\" and the envelope's author."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 7, name: "body_erased", doc: doc!("Whether its body is erased. The map proves that."), label: NO_LABEL, kind: Kind::Bool, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 8, name: "erased_values", doc: doc!("In a transaction whose body is present: the positions of the erased values. The map proves that."), label: NO_LABEL, kind: Kind::Uint32, repeated: true, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::Entry { fn schema() -> &'static Schema { &ENTRY } }
 pub(crate) static GET_ENTRY_RESPONSE: Schema = Schema { name: "GetEntryResponse", doc: doc!("The answer of GetEntry."), label: NO_LABEL, fields: &[
@@ -1231,6 +1256,7 @@ impl Described for crate::v1::StreamBlocksResponse { fn schema() -> &'static Sch
 pub(crate) static GET_MAP_PROOF_REQUEST: Schema = Schema { name: "GetMapProofRequest", doc: doc!("The request of GetMapProof."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "namespace", doc: doc!("A namespace of the map, such as \"author\", \"lottery\" or \"code\". docs/formats.md lists them with their keys."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "key", doc: doc!("The raw key."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "min_tree_size", doc: doc!("The least size of the certified log: leaf_index + 1 of a write that the response must cover. A node that is behind waits for up to a second, and then fails with SIZE_NOT_REACHED. 0: any size."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::GetMapProofRequest { fn schema() -> &'static Schema { &GET_MAP_PROOF_REQUEST } }
 pub(crate) static GET_MAP_PROOF_RESPONSE: Schema = Schema { name: "GetMapProofResponse", doc: doc!("The answer of GetMapProof."), label: NO_LABEL, fields: &[
@@ -1238,8 +1264,8 @@ pub(crate) static GET_MAP_PROOF_RESPONSE: Schema = Schema { name: "GetMapProofRe
 ] };
 impl Described for crate::v1::GetMapProofResponse { fn schema() -> &'static Schema { &GET_MAP_PROOF_RESPONSE } }
 pub(crate) static LIST_LEAVES_REQUEST: Schema = Schema { name: "ListLeavesRequest", doc: doc!("The request of ListLeaves."), label: NO_LABEL, fields: &[
-    Field { tag: 1, name: "kinds", doc: doc!("The entry has one of these kinds. Empty: any kind."), label: NO_LABEL, kind: Kind::Enum(&ENTRY_KIND), repeated: true, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 2, name: "subject", doc: doc!("32 bytes, or absent: the entry has this subject, or this id."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 1, name: "kinds", doc: doc!("The entry has one of these kinds. Empty: any kind. A search for NAMED_VALUE without TRANSACTION fails if it would omit a transaction."), label: NO_LABEL, kind: Kind::Enum(&ENTRY_KIND), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "subject", doc: doc!("32 bytes, or absent: the entry has this subject or this id, or is a transaction that writes this name hash."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "signers", doc: doc!("32 bytes each: ids of authors, one of whom wrote or approved the entry. At most 16, and only without a subject."), label: NO_LABEL, kind: Kind::Bytes, repeated: true, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 4, name: "start_leaf", doc: doc!("Index of the leaf at which the search begins."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 5, name: "tree_size", doc: doc!("Size of the log that is searched. 0: that of the newest certified checkpoint."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
@@ -1251,6 +1277,19 @@ pub(crate) static LIST_LEAVES_RESPONSE: Schema = Schema { name: "ListLeavesRespo
     Field { tag: 3, name: "signature", doc: doc!("64 bytes, Ed25519: its signature of the request, the root of the searched log, and the leaves."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::ListLeavesResponse { fn schema() -> &'static Schema { &LIST_LEAVES_RESPONSE } }
+pub(crate) static LIST_NAMES_REQUEST: Schema = Schema { name: "ListNamesRequest", doc: doc!("The request of ListNames."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "author", doc: doc!("32 bytes: the author's id."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "start_leaf", doc: doc!("Index of the leaf at which the search begins: 0, or next_leaf of the previous response."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "tree_size", doc: doc!("Size of the log that is searched. 0: that of the newest certified checkpoint."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::ListNamesRequest { fn schema() -> &'static Schema { &LIST_NAMES_REQUEST } }
+pub(crate) static LIST_NAMES_RESPONSE: Schema = Schema { name: "ListNamesResponse", doc: doc!("The response of ListNames."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "name_hashes", doc: doc!("32 bytes each, fewer than 11,000: the names whose first versions are in these leaves, in the order of the log."), label: NO_LABEL, kind: Kind::Bytes, repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "next_leaf", doc: doc!("start_leaf of the next request. 0: there are no more names."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "public_key", doc: doc!("32 bytes, Ed25519: the cosigning key of the member that responds."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "signature", doc: doc!("64 bytes, Ed25519: its signature of the request, the root of the searched log, next_leaf and the names."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::ListNamesResponse { fn schema() -> &'static Schema { &LIST_NAMES_RESPONSE } }
 pub(crate) static BATCH_GET_ENTRIES_REQUEST: Schema = Schema { name: "BatchGetEntriesRequest", doc: doc!("The request of BatchGetEntries."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "leaf_indexes", doc: doc!("At most 1,000."), label: NO_LABEL, kind: Kind::Uint64, repeated: true, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "without_bodies", doc: doc!("Whether to leave out the bodies."), label: NO_LABEL, kind: Kind::Bool, repeated: false, ascending: false, since: 1, choice: false, holds: None },
@@ -1297,6 +1336,7 @@ impl Described for crate::v1::IntakeSettled { fn schema() -> &'static Schema { &
 pub(crate) static GET_VALUE_REQUEST: Schema = Schema { name: "GetValueRequest", doc: doc!("The request of GetValue."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "author", doc: doc!("32 bytes: the author's id."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "name", doc: doc!("The name."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "min_tree_size", doc: doc!("The least size of the certified log: leaf_index + 1 of a write that the response must cover. A node that is behind waits for up to a second, and then fails with SIZE_NOT_REACHED. 0: any size."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::GetValueRequest { fn schema() -> &'static Schema { &GET_VALUE_REQUEST } }
 pub(crate) static GET_VALUE_RESPONSE: Schema = Schema { name: "GetValueResponse", doc: doc!("The answer of GetValue."), label: NO_LABEL, fields: &[
@@ -1307,6 +1347,7 @@ pub(crate) static LIST_VERSIONS_REQUEST: Schema = Schema { name: "ListVersionsRe
     Field { tag: 1, name: "author", doc: doc!("32 bytes: the author's id."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "name", doc: doc!("The name."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "from_version", doc: doc!("next_from_version of the previous answer. 0: the first page."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "min_tree_size", doc: doc!("As in GetValueRequest."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::ListVersionsRequest { fn schema() -> &'static Schema { &LIST_VERSIONS_REQUEST } }
 pub(crate) static LIST_VERSIONS_RESPONSE: Schema = Schema { name: "ListVersionsResponse", doc: doc!("The answer of ListVersions."), label: NO_LABEL, fields: &[
@@ -1317,6 +1358,7 @@ pub(crate) static LIST_VERSIONS_RESPONSE: Schema = Schema { name: "ListVersionsR
 impl Described for crate::v1::ListVersionsResponse { fn schema() -> &'static Schema { &LIST_VERSIONS_RESPONSE } }
 pub(crate) static BATCH_GET_VERSIONS_REQUEST: Schema = Schema { name: "BatchGetVersionsRequest", doc: doc!("The request of BatchGetVersions."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "name_hashes", doc: doc!("At most 1,000, 32 bytes each: as name_hash in NamedValue."), label: NO_LABEL, kind: Kind::Bytes, repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "min_tree_size", doc: doc!("As in GetValueRequest."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::BatchGetVersionsRequest { fn schema() -> &'static Schema { &BATCH_GET_VERSIONS_REQUEST } }
 pub(crate) static BATCH_GET_VERSIONS_RESPONSE: Schema = Schema { name: "BatchGetVersionsResponse", doc: doc!("The answer of BatchGetVersions."), label: NO_LABEL, fields: &[
@@ -1326,6 +1368,7 @@ pub(crate) static BATCH_GET_VERSIONS_RESPONSE: Schema = Schema { name: "BatchGet
 impl Described for crate::v1::BatchGetVersionsResponse { fn schema() -> &'static Schema { &BATCH_GET_VERSIONS_RESPONSE } }
 pub(crate) static BATCH_GET_VALUES_REQUEST: Schema = Schema { name: "BatchGetValuesRequest", doc: doc!("The request of BatchGetValues."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "name_hashes", doc: doc!("At most 1,000, 32 bytes each: as name_hash in NamedValue."), label: NO_LABEL, kind: Kind::Bytes, repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "min_tree_size", doc: doc!("As in GetValueRequest."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::BatchGetValuesRequest { fn schema() -> &'static Schema { &BATCH_GET_VALUES_REQUEST } }
 pub(crate) static BATCH_GET_VALUES_RESPONSE: Schema = Schema { name: "BatchGetValuesResponse", doc: doc!("The answer of BatchGetValues."), label: NO_LABEL, fields: &[
@@ -1334,16 +1377,17 @@ pub(crate) static BATCH_GET_VALUES_RESPONSE: Schema = Schema { name: "BatchGetVa
 ] };
 impl Described for crate::v1::BatchGetValuesResponse { fn schema() -> &'static Schema { &BATCH_GET_VALUES_RESPONSE } }
 pub(crate) static BATCH_GET_OWN_BODIES_REQUEST: Schema = Schema { name: "BatchGetOwnBodiesRequest", doc: doc!("The request of BatchGetOwnBodies."), label: NO_LABEL, fields: &[
-    Field { tag: 1, name: "leaf_indexes", doc: doc!("At most 1,000: the leaves of versions that this author has put."), label: NO_LABEL, kind: Kind::Uint64, repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 1, name: "leaf_indexes", doc: doc!("At most 1,000: the leaves of versions that this author has put or approved."), label: NO_LABEL, kind: Kind::Uint64, repeated: true, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "member", doc: doc!("The number of the member whose node is asked."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "at_ms", doc: doc!("Milliseconds since 1970. At most five minutes from the node's clock."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 4, name: "public_key", doc: doc!("32 bytes, Ed25519: the author's present key."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 5, name: "signature", doc: doc!("64 bytes, Ed25519: its signature of the other fields, as docs/formats.md defines it."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 6, name: "positions", doc: doc!("For each leaf, the position of the write in its transaction, or 0 for a NAMED_VALUE. Empty: all positions are 0."), label: NO_LABEL, kind: Kind::Uint32, repeated: true, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::BatchGetOwnBodiesRequest { fn schema() -> &'static Schema { &BATCH_GET_OWN_BODIES_REQUEST } }
 pub(crate) static BATCH_GET_OWN_BODIES_RESPONSE: Schema = Schema { name: "BatchGetOwnBodiesResponse", doc: doc!("The answer of BatchGetOwnBodies."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "member", doc: doc!("The number of this node's member. If the request has another one, there are no bodies: sign it again for this one."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 2, name: "bodies", doc: doc!("In the order of the request. If they are long, only the first ones. An erased one is empty."), label: NO_LABEL, kind: Kind::Bytes, repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "bodies", doc: doc!("Canonical bytes of NamedValues, in the order of the request. If they are long, only the first ones. An erased one is empty."), label: NO_LABEL, kind: Kind::Bytes, repeated: true, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::BatchGetOwnBodiesResponse { fn schema() -> &'static Schema { &BATCH_GET_OWN_BODIES_RESPONSE } }
 /// `SeedProfile`
@@ -1829,4 +1873,7 @@ static MARKS: &[(&str, &str, Mark)] = &[
     ("RosterFreeze", "roster_root", Mark::Checksum),
     ("StatusOrder", "changes_root", Mark::Checksum),
     ("StatusOrder", "lapses_at_ms", Mark::Time),
+    ("Transaction", "root", Mark::Checksum),
+    ("Write", "commitment", Mark::Checksum),
+    ("Write", "name_hash", Mark::Checksum),
 ];

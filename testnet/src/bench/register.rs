@@ -217,7 +217,13 @@ impl Register<'_> {
         // ListVersionsRequest begins with the same fields.
         let message: Message = Arc::new(move |number| {
             let (author, name) = (author.clone(), chosen(number));
-            v1::GetValueRequest { author, name }.encode_to_vec().into()
+            v1::GetValueRequest {
+                author,
+                name,
+                min_tree_size: 0,
+            }
+            .encode_to_vec()
+            .into()
         });
         let load = Load::for_codes(&self.scene, self.cluster, &self.code_file).await?;
         for ((row, path), cost) in READS.into_iter().zip(&mut costs) {

@@ -179,6 +179,7 @@ async fn state(ledger: &mut Ledger, expected: &Expected, ack: &Ack) -> anyhow::R
     let request = v1::GetMapProofRequest {
         namespace: "evidence".to_owned(),
         key: ack.document.to_bytes(),
+        min_tree_size: 0,
     };
     let answer = match ledger.get_map_proof(request).await {
         Ok(answer) => answer.into_inner().receipt.context("no map receipt")?,
@@ -215,6 +216,7 @@ async fn absence(ledger: &mut Ledger, expected: &Expected) -> anyhow::Result<boo
     let request = v1::GetMapProofRequest {
         namespace: "evidence".to_owned(),
         key: hash::plain(b"never recorded").to_bytes(),
+        min_tree_size: 0,
     };
     let answer = match ledger.get_map_proof(request).await {
         Ok(answer) => answer.into_inner().receipt.context("no map receipt")?,

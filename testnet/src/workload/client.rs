@@ -113,6 +113,7 @@ impl Client {
             nonce,
             not_after_ms: after(LIFETIME),
             body: canonical::encode(&body),
+            values: Vec::new(),
         };
         self.signed(draft, document)
     }

@@ -272,6 +272,7 @@ impl Author {
             role: self.role.format().into(),
             seed_key: self.seed_key,
             seed_key_proof: self.seed_key_proof,
+            approver: Default::default(),
         }
     }
 }

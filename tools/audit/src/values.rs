@@ -61,10 +61,11 @@ impl ValueNow {
 
     /// The facts for programs. `body` is empty if it is not known.
     pub fn facts(&self, body: &Bytes) -> Value {
-        let mut facts = match self.standing {
-            Some(standing) => json::of_entry(standing, body),
-            None => json::of_rejected(body),
+        let envelope = v1::Envelope {
+            kind: EntryKind::NamedValue.into(),
+            ..Default::default()
         };
+        let mut facts = json::of_entry(self.standing, &envelope, body, &[])[json::KEY].take();
         facts["latest_as_of"] = self.as_of_ms().map(timestamp).into();
         facts["author_revoked"] = self.author_revoked.into();
         facts

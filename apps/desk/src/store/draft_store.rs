@@ -233,6 +233,7 @@ mod tests {
             nonce: [1; 16],
             not_after_ms: 1,
             body: Bytes::from_static(b"\x10\x01"),
+            values: Vec::new(),
         };
         let first = entry::compose(&chain, draft, &key(1), &[]);
         std::thread::scope(|scope| {
@@ -265,6 +266,7 @@ mod tests {
             nonce: [1; 16],
             not_after_ms: 1,
             body: Bytes::from_static(body),
+            values: Vec::new(),
         };
         let file = |entry: &v1::SignedEntry| {
             let path = new_draft_path(&folder);

@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use cairn_json::write;
-use cairn_ledger::apps::kv::decide::{Latest, Outcome, Seen, Write, Writer};
-use cairn_ledger::apps::kv::{self, Put};
+use cairn_ledger::apps::kv::decide::{Latest, Outcome, Seen, Write};
+use cairn_ledger::apps::kv::{self, Put, Writer};
 use cairn_ledger::engine::own_values;
 use cairn_ledger::entry::{self, Draft, again};
+use cairn_ledger::hash::Hash;
 use cairn_ledger::verify;
 use cairn_proto::schema::Described as _;
 use cairn_proto::v1;
@@ -74,25 +75,31 @@ impl WantedValue {
         let [author, commitment, signed_by] =
             ["author", "commitment", "signed_by"].map(|name| bytes(name).unwrap_or_default());
         let (version, value) = (facts["version"].as_u64().unwrap_or(0), bytes("value"));
+        let state = v1::KvState {
+            version,
+            commitment: commitment.into(),
+            ..Default::default()
+        };
+        let earlier = v1::KvState {
+            version: self.write.earlier_version(version).unwrap_or(0),
+            commitment: hex::decode(earlier)?.into(),
+            ..Default::default()
+        };
         let seen = Seen {
             latest: (version > 0).then(|| Latest {
-                version,
-                commitment: &commitment,
+                state: &state,
                 signed_by: &signed_by,
                 is_public: facts["is_public"] == true,
                 is_erased: facts["state"] == "erased",
                 value: value.as_deref(),
             }),
-            earlier: &hex::decode(earlier)?,
+            earlier: Some(&earlier).filter(|earlier| earlier.version > 0),
             is_from_after_start,
             has_lost,
         };
-        let writer = Writer {
-            chain_id: &known.pinned.chain().id,
-            author: &author,
-            key: &self.key,
-        };
-        let decision = self.write.decide(writer, seen)?;
+        let author = Hash::from_slice(&author).unwrap_or_default();
+        let writer = Writer::new(known.pinned.chain().id, author, &self.key);
+        let decision = self.write.decide(&writer, seen)?;
         let decision = json!({
             "outcome": decision.outcome.key(),
             "isWritten": decision.outcome.is_written(),
@@ -178,10 +185,10 @@ pub fn with_pages(
 }
 
 /// Reads an object with bodies in hex, by their leaves.
-pub(crate) fn read_bodies(json: &str) -> Result<BTreeMap<u64, Bytes>, JsError> {
+pub(crate) fn read_bodies(json: &str) -> Result<BTreeMap<own_values::Location, Bytes>, JsError> {
     let body = |(leaf, body): (String, Value)| {
         let body = hex::decode(body.as_str().unwrap_or_default())?;
-        Ok((leaf.parse()?, body.into()))
+        Ok(((leaf.parse()?, 0), body.into()))
     };
     object("the bodies", json)?.into_iter().map(body).collect()
 }
@@ -196,7 +203,7 @@ pub fn own_request(
     leaves: &[f64],
 ) -> Result<String, JsError> {
     let (chain_id, key) = (&known.pinned.chain().id, key(secret)?);
-    let leaves = Vec::from_iter(leaves.iter().map(|leaf| *leaf as u64));
+    let leaves = Vec::from_iter(leaves.iter().map(|leaf| (*leaf as u64, 0)));
     let request = own_values::request(chain_id, &key, member as u64, now_ms as u64, &leaves)?;
     let schema = v1::BatchGetOwnBodiesRequest::schema();
     let request = write::message(schema, &request.encode_to_vec());

@@ -159,6 +159,7 @@ impl Known {
                 nonce: [0; 16],
                 not_after_ms: now_ms as u64 + lifetime_ms,
                 body,
+                values: Vec::new(),
             },
             lifetime_ms,
             author: key(author)?,

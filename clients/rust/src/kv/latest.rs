@@ -91,7 +91,10 @@ async fn of_node(
     let node = nodes.url(link);
     let mut client = KvServiceClient::new(nodes.member_channel(link).await?.channel);
     let name_hashes = names.iter().map(|name| name.to_bytes()).collect();
-    let answer = client.batch_get_values(v1::BatchGetValuesRequest { name_hashes });
+    let answer = client.batch_get_values(v1::BatchGetValuesRequest {
+        name_hashes,
+        min_tree_size: 0,
+    });
     let answer = answer.await.map_err(|status| without_proof(node, status))?;
     let mut answer = answer.into_inner();
     let page = answer.page.get_or_insert_default();

@@ -191,13 +191,20 @@ async fn of_node(
         author: author.to_bytes(),
         name: name.to_owned(),
         from_version,
+        min_tree_size: 0,
     };
     let proof = if is_history {
         let answer = client.list_versions(versions(0)).await;
         answer.map_err(failed)?.into_inner().proof
     } else {
         let (author, name) = (author.to_bytes(), name.to_owned());
-        let answer = client.get_value(v1::GetValueRequest { author, name }).await;
+        let answer = client
+            .get_value(v1::GetValueRequest {
+                author,
+                name,
+                min_tree_size: 0,
+            })
+            .await;
         answer.map_err(failed)?.into_inner().proof
     };
     let mut proof = proof.unwrap_or_default();

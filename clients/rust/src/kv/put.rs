@@ -8,8 +8,8 @@ use std::mem::take;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use cairn_ledger::apps::kv::confusable::Search;
-use cairn_ledger::apps::kv::decide::{Decision, Outcome, Seen, Write, Writer};
-use cairn_ledger::apps::kv::{NAMESPACE, Put, earlier_key, name_hash};
+use cairn_ledger::apps::kv::decide::{Decision, Outcome, Seen, Write};
+use cairn_ledger::apps::kv::{NAMESPACE, Put, Writer, earlier_key, name_hash};
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::encoding::visible;
 use cairn_ledger::entry::again::lifetime_ms;
@@ -370,16 +370,12 @@ impl<'a> Call<'a> {
         }
         let seen = Seen {
             latest: latest.as_ref().map(Version::as_latest),
-            earlier: &earlier.commitment,
+            earlier: Some(&earlier).filter(|state| state.version > 0),
             is_from_after_start: as_of_ms >= self.began_ms,
             has_lost: lost_version > 0,
         };
-        let writer = Writer {
-            chain_id: &session.chain.id,
-            author: &self.author.0,
-            key: self.key,
-        };
-        let decision = write.decide(writer, seen)?;
+        let writer = Writer::new(session.chain.id, self.author, self.key);
+        let decision = write.decide(&writer, seen)?;
         let states = [latest.as_ref().map(|latest| &latest.state), Some(&earlier)];
         let has_value =
             |state: &&v1::KvState| state.version == decision.version && state.version > 0;

@@ -57,6 +57,7 @@ impl Session {
         let request = v1::GetMapProofRequest {
             namespace: namespace.to_owned(),
             key: Bytes::copy_from_slice(key),
+            min_tree_size: 0,
         };
         let ask = |link| self.map_receipt_of(link, &request);
         let (receipt, value) = self.selector().ask_newest("asking the map", ask).await?;
@@ -73,6 +74,7 @@ impl Session {
         let request = &v1::GetMapProofRequest {
             namespace: namespace.to_owned(),
             key: Bytes::copy_from_slice(key),
+            min_tree_size: 0,
         };
         let ask = |link| async move {
             self.selector().nodes.member_channel(link).await?;

@@ -11,6 +11,7 @@ use std::time::Duration;
 use cairn_ledger::encoding::canonical;
 use cairn_proto::submission::awaited;
 use cairn_proto::v1::{self, EntryState, WaitFor};
+use prost::Message as _;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout};
 use tokio_stream::wrappers::ReceiverStream;
@@ -28,7 +29,7 @@ use crate::submit::{accepted, entry_id};
 const IN_FLIGHT: usize = 32;
 /// The most entries that a node proves at once.
 const BATCH_ENTRIES: usize = 1_000;
-/// The most bytes of bodies that are kept for their proofs.
+/// The most bytes of entries that are kept for their proofs.
 const BATCH_BYTES: usize = 32 << 20;
 /// Entries are proven at least this often, so that the progress moves, and a node that drops them is soon left.
 const BATCH_INTERVAL: Duration = Duration::from_millis(500);
@@ -143,7 +144,7 @@ impl Session {
                 queue.finish(status, progress);
                 continue;
             }
-            bytes += entry.body.len();
+            bytes += entry.encoded_len();
             queue.claimed.push((entry, claim));
             if queue.claimed.len() == BATCH_ENTRIES || bytes >= BATCH_BYTES || Instant::now() >= due
             {

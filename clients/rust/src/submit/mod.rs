@@ -36,12 +36,12 @@ pub fn entry_id(entry: &v1::SignedEntry) -> Hash {
     hash::plain(&entry.envelope)
 }
 
-/// Whether nodes apply the rules to entries of this kind before they are submitted. Of bulk kinds, such
+/// Whether nodes apply the rules to entries of this kind before they are submitted. Of most bulk kinds, such
 /// as roster chunks, they check only the format.
 pub fn is_checked(entry: &v1::SignedEntry) -> bool {
     let envelope: Result<v1::Envelope, _> = canonical::decode(&entry.envelope);
     let kind = envelope.map(|envelope| envelope.kind()).unwrap_or_default();
-    !kinds::of(kind).is_some_and(|kind| kind.bulk)
+    kinds::of(kind).is_none_or(|kind| kind.has_dry_run)
 }
 
 /// The name of an entry's state.

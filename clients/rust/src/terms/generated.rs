@@ -182,6 +182,7 @@ pub static KIND: Group = Group(&[
     ("seed-contribution", Bilingual { zh: "提交随机数", en: "Contribution" }),
     ("status-chunk", Bilingual { zh: "赋码决定所列的健康码", en: "Codes of an order" }),
     ("status-order", Bilingual { zh: "赋码决定", en: "Order" }),
+    ("transaction", Bilingual { zh: "登记事务", en: "Register transaction" }),
     ("unit-choices", Bilingual { zh: "选房", en: "Choices of winners" }),
     ("unspecified", Bilingual { zh: "未选择", en: "Not chosen" }),
 ]);

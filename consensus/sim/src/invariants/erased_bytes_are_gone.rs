@@ -50,7 +50,7 @@ fn search(world: &World, id: u64, state: &dyn StateRead, places: &[(&str, Vec<By
         let found = values.iter().flat_map(|it| Ledger::secrets_in(it));
         for (client, number) in found.filter(|it| seen.insert(*it)) {
             let entry = world.ledger.signed_evidence(client, number);
-            if erasures::is_erased(state, &entry.envelope) == Ok(true) {
+            if erasures::parts(state, &entry).is_ok_and(|erased| erased.body) {
                 return world.notes.violation(
                     NAME,
                     format!("{id} has entry {number} of client {client} in {place}"),

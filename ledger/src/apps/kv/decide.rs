@@ -3,11 +3,12 @@
 use std::cmp::Ordering;
 
 use bytes::Bytes;
+use cairn_proto::v1;
 
-use super::Put;
+use super::{Put, Writer};
 use crate::encoding::visible;
-use crate::entry::{NotSigned, Signer};
-use crate::hash::{self, Hash};
+use crate::entry::NotSigned;
+use crate::hash;
 
 /// The most rows that an error names.
 const MAX_NAMED: usize = 10;
@@ -34,24 +35,11 @@ pub enum Basis {
     Previous(Option<Bytes>),
 }
 
-/// Who writes.
-#[derive(Clone, Copy)]
-pub struct Writer<'a> {
-    /// The ledger.
-    pub chain_id: &'a Hash,
-    /// The author's id.
-    pub author: &'a [u8],
-    /// The author's present key.
-    pub key: &'a dyn Signer,
-}
-
 /// What is proven of the latest version of a name.
 #[derive(Debug, Clone, Copy)]
 pub struct Latest<'a> {
-    /// Its number.
-    pub version: u64,
-    /// The hash of its body.
-    pub commitment: &'a [u8],
+    /// Its number and its commitment.
+    pub state: &'a v1::KvState,
     /// The key that signed it.
     pub signed_by: &'a [u8],
     /// Whether everybody may read it.
@@ -67,8 +55,8 @@ pub struct Latest<'a> {
 pub struct Seen<'a> {
     /// `None`: the name has no version.
     pub latest: Option<Latest<'a>>,
-    /// The commitment of the version that [`Write::earlier_version`] names, or else empty.
-    pub earlier: &'a [u8],
+    /// The version that [`Write::earlier_version`] names, if it names one.
+    pub earlier: Option<&'a v1::KvState>,
     /// Whether the proof's `latest_as_of_ms` is from after the call began.
     pub is_from_after_start: bool,
     /// Whether this call has submitted the value, and another entry had taken its version.
@@ -202,12 +190,10 @@ impl Write {
     }
 
     /// Decides what becomes of the value.
-    pub fn decide(&self, writer: Writer<'_>, seen: Seen<'_>) -> Result<Decision, NotSigned> {
-        let number = seen.latest.map_or(0, |latest| latest.version);
-        let earlier = match self.earlier_version(number) {
-            Some(version) if writer.commitment(&self.put, version)?.0[..] == *seen.earlier => {
-                Some(version)
-            }
+    pub fn decide(&self, writer: &Writer<'_>, seen: Seen<'_>) -> Result<Decision, NotSigned> {
+        let number = seen.latest.map_or(0, |latest| latest.state.version);
+        let earlier = match seen.earlier {
+            Some(state) if writer.has_committed_to(&self.put, state)? => Some(state.version),
             _ => None,
         };
         let outcome = match &seen.latest {
@@ -254,7 +240,7 @@ impl Write {
     /// The outcome for a name that has a version. `was_put`: the earlier version has this value.
     fn after(
         &self,
-        writer: Writer<'_>,
+        writer: &Writer<'_>,
         latest: &Latest<'_>,
         was_put: bool,
     ) -> Result<Outcome, NotSigned> {
@@ -262,7 +248,7 @@ impl Write {
         let is_same = writer.is_value_of(latest, &put.name, &put.value)?;
         let is_there = is_same == Some(true) && latest.is_public == put.is_public;
         if let Some(before) = put.if_version {
-            return Ok(match latest.version.cmp(&before) {
+            return Ok(match latest.state.version.cmp(&before) {
                 Ordering::Equal => Outcome::Changed,
                 Ordering::Greater if is_there && latest.is_erased => Outcome::Erased,
                 Ordering::Greater if is_there => Outcome::Unchanged,
@@ -304,7 +290,7 @@ impl Write {
     /// The outcome for a value that the latest version is not known to have.
     fn by_basis(
         &self,
-        writer: Writer<'_>,
+        writer: &Writer<'_>,
         latest: &Latest<'_>,
         is_same: Option<bool>,
         was_put: bool,
@@ -313,13 +299,13 @@ impl Write {
             return Ok(match is_same {
                 None => Outcome::Skipped,
                 // No version has had the value, so that list was not put.
-                Some(false) if latest.version == 1 => Outcome::Conflicting,
+                Some(false) if latest.state.version == 1 => Outcome::Conflicting,
                 Some(_) => Outcome::Superseded,
             });
         }
         Ok(match &self.basis {
             Basis::Any => Outcome::Changed,
-            Basis::Listed(version) if *version == latest.version => Outcome::Changed,
+            Basis::Listed(version) if *version == latest.state.version => Outcome::Changed,
             Basis::Listed(_) if was_put => Outcome::Superseded,
             Basis::Previous(Some(value))
                 if writer.is_value_of(latest, &self.put.name, value)? == Some(true) =>
@@ -337,7 +323,7 @@ impl Write {
         latest: Option<Latest<'_>>,
         earlier: Option<u64>,
     ) -> Option<String> {
-        let number = latest.map_or(0, |latest| latest.version);
+        let number = latest.map_or(0, |latest| latest.state.version);
         let is_erased = latest.is_some_and(|latest| latest.is_erased);
         let remark = match (outcome, self.expected_version()) {
             (Outcome::Superseded, _) if is_erased => {
@@ -377,9 +363,15 @@ impl Write {
 }
 
 impl Writer<'_> {
-    fn commitment(&self, put: &Put, version: u64) -> Result<Hash, NotSigned> {
-        let draft = put.draft(self.chain_id, self.author, self.key, version)?;
-        Ok(hash::plain(&draft.body))
+    /// Whether this writer would have made that version's commitment for `put`.
+    fn has_committed_to(&self, put: &Put, state: &v1::KvState) -> Result<bool, NotSigned> {
+        let encoded = if state.count == 0 {
+            put.draft(&self.chain_id, &self.author.0, self.key, state.version)?
+                .body
+        } else {
+            self.prepare(put, state.version)?.value
+        };
+        Ok(state.commitment == hash::plain(&encoded).0[..])
     }
 
     /// Whether the version has this value. `None`: it cannot be read, and its salt is from another key.
@@ -401,7 +393,6 @@ impl Writer<'_> {
             is_public: false,
             if_version: None,
         };
-        let commitment = self.commitment(&restricted, latest.version)?;
-        Ok(Some(commitment.0[..] == *latest.commitment))
+        self.has_committed_to(&restricted, latest.state).map(Some)
     }
 }

@@ -1,30 +1,32 @@
 //! Values under names: each author's own register, such as of licences.
 //!
 //! A name belongs to an author's id, so it outlasts a change of key, and nobody else can write it. Only the next
-//! version is accepted. The value stays in the entry's body, where it can be restricted and erased. The map has a
-//! state for each version, with the hash of the state before, so the latest one proves the whole history.
+//! version is accepted. The value stays in its entry, where it can be restricted and erased: as the body of a
+//! `NAMED_VALUE`, or beside the body of a [transaction](crate::data::transaction). The map has a state for each
+//! version, with the hash of the state before, so the latest one proves the whole history.
 //!
 //! An index could not be proven, and a tree for each name would be a third kind of proof. The cost is a key for each
 //! version, and that a history is read from the latest version back.
 //!
-//! `decide` says what a write does, `confusable` finds new names that look like existing ones, `put` makes the
-//! bodies, `prove` makes the proofs, and [`crate::verify::kv`] verifies them.
+//! `rules` accepts or rejects writes. For clients, `decide` says what a write does, `confusable` finds new names that
+//! look like existing ones, and `put` makes the entries. `recorded` reads the writes of an entry of either kind.
+//! `prove` makes the proofs, and [`crate::verify::kv`] verifies them.
 
 pub mod confusable;
 pub mod decide;
 pub mod prove;
 mod put;
+pub mod recorded;
+pub(crate) mod rules;
 
-use cairn_proto::v1::{self, RejectReason, Visibility};
+use cairn_proto::v1::{self, RejectReason};
 
-pub use put::Put;
+pub use put::{Prepared, Put, Writer, fitting, transaction};
 
 use crate::data::map;
+use crate::data::records::erased::ValueId;
 use crate::encoding::{canonical, visible};
 use crate::hash::{Domain, Hash};
-use crate::runtime::ctx::Ctx;
-use crate::runtime::rejection::{Decided, RuleError, require, require_field, require_with};
-use crate::runtime::rule::{AuthenticatedEntry, Kind, decoded, kind, no_approvals};
 
 static NAME: Domain = Domain::new("cairn v1 kv name");
 static STATE: Domain = Domain::new("cairn v1 kv state");
@@ -35,16 +37,8 @@ pub const NAMESPACE: &str = "kv";
 pub const MAX_NAME: usize = 200;
 /// The longest value, in bytes.
 pub const MAX_VALUE: usize = 65_536;
-const MAX_PADDING: usize = 1_024;
 
-pub(crate) static KINDS: [Kind; 1] = [
-    kind!(NamedValue: NamedValue, Restricted, about name_hash => put)
-        .checking(|body| check_fields(&decoded(body)?))
-        .erasable()
-        .reading(|name_hash, _| vec![map::map_key(NAMESPACE, name_hash)]),
-];
-
-/// The subject of all entries under this name of the author with this id.
+/// The hash under which the ledger knows this name of the author with this id.
 pub fn name_hash(author: &[u8], name: &str) -> Hash {
     NAME.hash_parts(&[author, name.as_bytes()])
 }
@@ -107,58 +101,17 @@ fn check(name: &str, value: &[u8]) -> Result<(), String> {
     }
 }
 
-fn check_fields(given: &v1::NamedValue) -> Decided {
-    // The details of a rejection are public, and the lengths in those of `check` would not be.
-    require_field(
-        check(&given.name, &given.value).is_ok(),
-        format_args!(
-            "name: 1 to {MAX_NAME} bytes that are seen, without a blank at either end; value: 1 to {MAX_VALUE} bytes"
-        ),
-    )
+/// The value of a version that a transaction has written. `None`: the version is the body of a `NAMED_VALUE`.
+pub fn value_id(state: &v1::KvState) -> Option<ValueId> {
+    (state.count > 0).then(|| ValueId {
+        entry_id: Hash::from_slice(&state.entry_id).unwrap_or_default(),
+        position: state.position as u16,
+    })
 }
 
-fn put(
-    ctx: &mut Ctx<'_, '_>,
-    entry: &AuthenticatedEntry<'_>,
-    given: v1::NamedValue,
-) -> Result<(), RuleError> {
-    check_fields(&given)?;
-    let (salt, padding) = (&given.salt, &given.padding);
-    let is_salted = match entry.envelope.visibility() {
-        Visibility::Public => salt.is_empty() && padding.is_empty(),
-        _ => salt.len() == 32 && padding.len() <= MAX_PADDING && padding.iter().all(|it| *it == 0),
-    };
-    require_field(
-        is_salted,
-        format_args!(
-            "salt, padding: 32 bytes and at most {MAX_PADDING} zeros if the body is restricted, or else absent"
-        ),
-    )?;
-    no_approvals(entry)?;
-    let key = name_hash(&entry.author, &given.name);
-    require_with(
-        given.name_hash == key.0[..],
-        RejectReason::SubjectMismatch,
-        "name_hash must be that of the author's id and the name",
-    )?;
-    let latest: Option<v1::KvState> = ctx.map_message(NAMESPACE, &key.0)?;
-    let next = latest.as_ref().map_or(1, |latest| latest.version + 1);
-    require(given.version == next, RejectReason::VersionConflict)?;
-
-    if let Some(latest) = &latest {
-        let earlier = earlier_key(&key, latest.version);
-        ctx.map_put(NAMESPACE, &earlier, canonical::encode(latest));
-    }
-    let state = v1::KvState {
-        version: next,
-        entry_id: entry.id.to_bytes(),
-        leaf_index: ctx.leaf_index,
-        timestamp_ms: ctx.timestamp_ms,
-        commitment: entry.envelope.body_hash.clone(),
-        previous: latest.map(|it| link(&it).to_bytes()).unwrap_or_default(),
-    };
-    ctx.map_put(NAMESPACE, &key.0, canonical::encode(&state));
-    Ok(())
+/// The key under which the map records an erasure that names this version.
+pub fn erasure_key(state: &v1::KvState) -> Vec<u8> {
+    value_id(state).map_or_else(|| state.entry_id.to_vec(), |id| id.to_bytes().to_vec())
 }
 
 /// Where the map has the latest version of a name.

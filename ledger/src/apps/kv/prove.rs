@@ -1,13 +1,15 @@
 //! Makes the proofs of the values under a name, from a certified state.
 
+use std::collections::BTreeSet;
+
 use bytes::Bytes;
 use cairn_proto::v1;
 use prost::Message as _;
 
-use super::{NAMESPACE, earlier_key, latest_key, name_hash};
+use super::{NAMESPACE, earlier_key, erasure_key, latest_key, name_hash, value_id};
 use crate::data::map::{self, map_key};
-use crate::data::records::erased::{ERASED_KINDS_NAMESPACE, ERASED_NAMESPACE};
-use crate::data::records::{self, Bodies};
+use crate::data::records::erased::{self, ERASED_KINDS_NAMESPACE, ERASED_NAMESPACE, Position};
+use crate::data::records::{self, Bodies, values};
 use crate::data::state::{StateError, StateRead};
 use crate::hash::Hash;
 use crate::runtime::signers;
@@ -43,8 +45,14 @@ impl Source<'_> {
         let latest = (self.prove)(&latest_key(&key))?;
         let first = (!latest.value.is_empty()).then(|| latest.value.clone());
         let first = first.map(|value| map::decode(value, NAMESPACE, &key.0));
+        let prove_author = |id: &[u8]| (self.prove)(&map_key(signers::NAMESPACE, id));
+        let author_proof = prove_author(&author)?;
+        let record: v1::Author =
+            map::decode(author_proof.value.clone(), signers::NAMESPACE, &author)?;
+        let approver = Some(&record.approver[..]).filter(|approver| !approver.is_empty());
         Ok(v1::KvProof {
-            author_proof: Some((self.prove)(&map_key(signers::NAMESPACE, &author))?),
+            author_proof: Some(author_proof),
+            approver_proof: approver.map(prove_author).transpose()?,
             author,
             name,
             latest: Some(latest),
@@ -64,6 +72,7 @@ impl Source<'_> {
         proofs: Vec<v1::MapProof>,
     ) -> Result<v1::BatchGetValuesResponse, StateError> {
         let (mut kept, mut versions, mut bytes) = (Vec::new(), Vec::new(), 0);
+        let mut sent_leaves = BTreeSet::new();
         for proof in proofs {
             if bytes >= PAGE_BYTES {
                 break;
@@ -71,7 +80,9 @@ impl Source<'_> {
             // Proofs are most of the answer for new names, and all of them should fit.
             bytes += proof.encoded_len() / 2;
             if !proof.value.is_empty() {
-                let version = self.version(map::decode(proof.value.clone(), NAMESPACE, &[])?)?;
+                let state: v1::KvState = map::decode(proof.value.clone(), NAMESPACE, &[])?;
+                let is_first_of_entry = sent_leaves.insert(state.leaf_index);
+                let version = self.version(state, is_first_of_entry)?;
                 bytes += version.encoded_len();
                 versions.push(version);
             }
@@ -87,18 +98,44 @@ impl Source<'_> {
         })
     }
 
-    fn version(&self, state: v1::KvState) -> Result<v1::KvVersion, StateError> {
-        let entry = records::signed_entry(self.state, state.leaf_index, self.bodies)?;
-        let entry = entry.ok_or_else(|| StateError::Corrupt {
-            place: format!("the version at leaf {}", state.leaf_index),
-            detail: "its entry is missing".to_owned(),
-        })?;
-        let erased = || (self.prove)(&map_key(ERASED_NAMESPACE, &state.entry_id));
-        Ok(v1::KvVersion {
-            erased: entry.body.is_empty().then(erased).transpose()?,
-            entry: Some(entry),
-            state: Some(state),
-        })
+    /// A transaction is included only `with_transaction`. A `NAMED_VALUE` always is, because its body is the value.
+    fn version(
+        &self,
+        state: v1::KvState,
+        with_transaction: bool,
+    ) -> Result<v1::KvVersion, StateError> {
+        let mut version = v1::KvVersion::default();
+        let has_value = if let Some(id) = value_id(&state) {
+            let values::Located { place, path } = values::locate(self.state, &state)?;
+            let is_erased = || {
+                let recorded_at = Position::Leaf(state.leaf_index);
+                erased::value_erased_by(id, recorded_at, &erased::map_of(self.state))
+                    .map(|erasure| erasure.is_some())
+            };
+            if !state.restricted || (self.bodies == Bodies::All && !is_erased()?) {
+                version.value = values::read(self.state, &place, id.position)?;
+            }
+            if with_transaction {
+                version.entry = Some(values::entry_without_body(self.state, &place)?);
+            }
+            version.path = path;
+            !version.value.is_empty()
+        } else {
+            let entry = records::signed_entry(self.state, state.leaf_index, self.bodies)?;
+            let entry = entry.ok_or_else(|| StateError::Corrupt {
+                place: format!("the version at leaf {}", state.leaf_index),
+                detail: "its entry is missing".to_owned(),
+            })?;
+            !version.entry.insert(entry).body.is_empty()
+        };
+        if !has_value {
+            version.erased = Some((self.prove)(&map_key(
+                ERASED_NAMESPACE,
+                &erasure_key(&state),
+            ))?);
+        }
+        version.state = Some(state);
+        Ok(version)
     }
 
     fn page_from(
@@ -110,7 +147,7 @@ impl Source<'_> {
         let (mut versions, mut bytes) = (Vec::new(), 0);
         while let Some(state) = next.take() {
             let before = state.version - 1;
-            let version = self.version(state)?;
+            let version = self.version(state, true)?;
             bytes += version.encoded_len();
             versions.push(version);
             if before > 0 && versions.len() < most && bytes < PAGE_BYTES {

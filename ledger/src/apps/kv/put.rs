@@ -1,4 +1,4 @@
-//! The entry for a value that is to be put.
+//! The entries for values that are to be put: a `NAMED_VALUE` for one, or a transaction for several.
 //!
 //! One author key always makes the same body for one version of one value. So a writer sees from the public
 //! commitment whether a version has its value, also if it may not read restricted bodies.
@@ -6,18 +6,26 @@
 //! With a random salt, it would not recognise its own version after an unknown outcome. The cost is that whoever has
 //! the key can test guesses after an erasure.
 
+use std::sync::OnceLock;
+
 use bytes::Bytes;
 use cairn_proto::v1::{self, EntryKind, RejectReason, Visibility};
 use prost::Message as _;
 
 use super::{check, name_hash};
-use crate::edition::NAMED_VALUES;
+use crate::chain::Chain;
+use crate::data::transaction::{self, MAX_WRITES};
+use crate::edition::{Feature, NAMED_VALUES, TRANSACTIONS};
 use crate::encoding::canonical;
 use crate::entry::{Draft, NotSigned, Signer};
 use crate::hash::{self, Hash};
 
-/// The prefix of the bytes that the author signs to derive a salt.
-const SIGNATURE_TAG: &[u8] = b"cairn v1 kv salt";
+/// The prefix of the bytes that the author signs to derive the salt of a `NAMED_VALUE`.
+const SALT_TAG: &[u8] = b"cairn v1 kv salt";
+/// The prefix of the bytes that the author signs to derive the key of all salts in its transactions.
+const SALT_KEY_TAG: &[u8] = b"cairn v1 kv transaction salts";
+/// More than a transaction needs beside its writes and values: the envelope, two signatures and the root.
+const TRANSACTION_OVERHEAD: usize = 512;
 /// The length of a restricted body is public, so it is a multiple of this.
 const STEP: usize = 512;
 /// The padding's tag and length, if that takes two bytes. It does from `LEAST_PADDING` on.
@@ -46,18 +54,15 @@ impl Put {
     /// Checks that a ledger with this edition of the rules has values under names. An error has the reason and the
     /// message for the caller.
     pub fn check_edition(edition: u32) -> Result<(), (RejectReason, String)> {
-        if NAMED_VALUES.is_in(edition) {
-            return Ok(());
-        }
-        let message = format!(
-            "values under names need edition {} of the rules, and the ledger uses edition {edition}; \
-             its members switch with: cairn rules propose",
-            NAMED_VALUES.first_edition()
-        );
-        Err((RejectReason::EditionTooEarly, message))
+        check_feature(NAMED_VALUES, "values under names", edition)
     }
 
-    /// The entry that makes this the given `version`, without nonce and expiry. `author` is the id of `key`.
+    /// Like [`Put::check_edition`], for writing several names atomically.
+    pub fn check_transactions(edition: u32) -> Result<(), (RejectReason, String)> {
+        check_feature(TRANSACTIONS, "transactions", edition)
+    }
+
+    /// The `NAMED_VALUE` that makes this the given `version`, without nonce and expiry. `author` is the id of `key`.
     pub fn draft(
         &self,
         chain_id: &Hash,
@@ -66,32 +71,160 @@ impl Put {
         version: u64,
     ) -> Result<Draft, NotSigned> {
         let subject = name_hash(author, &self.name);
-        let mut body = v1::NamedValue {
-            name_hash: subject.to_bytes(),
+        let body = self.encode(&subject, version, |context| {
+            let signature = key.signature(&[SALT_TAG, &chain_id.0, context].concat())?;
+            Ok(hash::plain(&signature))
+        })?;
+        Ok(Draft {
+            kind: EntryKind::NamedValue,
+            visibility: if self.is_public {
+                Visibility::Public
+            } else {
+                Visibility::Restricted
+            },
+            subject: subject.to_bytes(),
+            nonce: [0; 16],
+            not_after_ms: 0,
+            body,
+            values: Vec::new(),
+        })
+    }
+
+    /// The canonical bytes of the `NamedValue`. `salt` gets name hash ‖ version ‖ the hash of the value.
+    fn encode(
+        &self,
+        name_hash: &Hash,
+        version: u64,
+        salt: impl FnOnce(&[u8]) -> Result<Hash, NotSigned>,
+    ) -> Result<Bytes, NotSigned> {
+        let mut message = v1::NamedValue {
+            name_hash: name_hash.to_bytes(),
             name: self.name.clone(),
             version,
             value: self.value.clone(),
             ..Default::default()
         };
         if !self.is_public {
-            let Hash(value) = hash::plain(&self.value);
-            let version = version.to_be_bytes();
-            let message = [SIGNATURE_TAG, &chain_id.0, &subject.0, &version, &value].concat();
-            body.salt = hash::plain(&key.signature(&message)?).to_bytes();
-            let unpadded = body.encoded_len() + PADDING_HEAD;
+            let context = [
+                &name_hash.0[..],
+                &version.to_be_bytes(),
+                &hash::plain(&self.value).0,
+            ]
+            .concat();
+            message.salt = salt(&context)?.to_bytes();
+            let unpadded = message.encoded_len() + PADDING_HEAD;
             let padded = (unpadded + LEAST_PADDING).next_multiple_of(STEP);
-            body.padding = vec![0; padded - unpadded].into();
+            message.padding = vec![0; padded - unpadded].into();
         }
-        Ok(Draft {
-            kind: EntryKind::NamedValue,
-            visibility: match self.is_public {
-                true => Visibility::Public,
-                false => Visibility::Restricted,
-            },
-            subject: subject.to_bytes(),
-            nonce: [0; 16],
-            not_after_ms: 0,
-            body: canonical::encode(&body),
-        })
+        Ok(canonical::encode(&message))
+    }
+}
+
+fn check_feature(feature: Feature, name: &str, edition: u32) -> Result<(), (RejectReason, String)> {
+    if feature.is_in(edition) {
+        return Ok(());
+    }
+    let message = format!(
+        "{name} need edition {} of the rules, and the ledger uses edition {edition}; \
+         its members switch with: cairn rules propose",
+        feature.first_edition()
+    );
+    Err((RejectReason::EditionTooEarly, message))
+}
+
+/// An author that writes to its register. Keep one only for the duration of a call: it remembers the key of the
+/// salts, with which anybody could test guesses about all of the author's restricted values.
+pub struct Writer<'a> {
+    pub(super) chain_id: Hash,
+    pub(super) author: Hash,
+    pub(super) key: &'a dyn Signer,
+    /// One signature serves all values, because a hardware token makes only a few in a second.
+    salt_key: OnceLock<Hash>,
+}
+
+impl<'a> Writer<'a> {
+    /// `author` is the author's id, and `key` is its present key.
+    pub fn new(chain_id: Hash, author: Hash, key: &'a dyn Signer) -> Self {
+        Writer {
+            chain_id,
+            author,
+            key,
+            salt_key: OnceLock::new(),
+        }
+    }
+
+    /// The write of a transaction that makes `put` the given `version`.
+    pub fn prepare(&self, put: &Put, version: u64) -> Result<Prepared, NotSigned> {
+        let name_hash = name_hash(&self.author.0, &put.name);
+        let value = put.encode(&name_hash, version, |context| {
+            Ok(Hash(
+                blake3::keyed_hash(&self.salt_key()?.0, context).into(),
+            ))
+        })?;
+        let write = v1::Write {
+            name_hash: name_hash.to_bytes(),
+            version,
+            commitment: hash::plain(&value).to_bytes(),
+            restricted: !put.is_public,
+        };
+        Ok(Prepared { write, value })
+    }
+
+    fn salt_key(&self) -> Result<Hash, NotSigned> {
+        if let Some(salt_key) = self.salt_key.get() {
+            return Ok(*salt_key);
+        }
+        let signature = self
+            .key
+            .signature(&[SALT_KEY_TAG, &self.chain_id.0].concat())?;
+        Ok(*self.salt_key.get_or_init(|| hash::plain(&signature)))
+    }
+}
+
+/// A write and its value, ready for a transaction.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Prepared {
+    /// The public part.
+    pub write: v1::Write,
+    /// The canonical bytes of the `NamedValue`.
+    pub value: Bytes,
+}
+
+impl Prepared {
+    /// The bytes that it adds to a transaction.
+    pub fn encoded_len(&self) -> usize {
+        let field_len = |len: usize| 1 + prost::length_delimiter_len(len) + len;
+        field_len(self.write.encoded_len()) + field_len(self.value.len())
+    }
+}
+
+/// How many of the first writes fit into one transaction of this ledger, with room for an approval.
+pub fn fitting<'a>(chain: &Chain, writes: impl IntoIterator<Item = &'a Prepared>) -> usize {
+    let limit = chain.limits().max_entry_bytes as usize;
+    let mut bytes = TRANSACTION_OVERHEAD;
+    let fits = |write: &&Prepared| {
+        bytes += write.encoded_len();
+        bytes <= limit
+    };
+    writes.into_iter().take(MAX_WRITES).take_while(fits).count()
+}
+
+/// The transaction of these writes, without nonce and expiry. Their names must differ. They are sorted by name hash,
+/// so the entry does not reveal the order of an office's list.
+pub fn transaction(mut writes: Vec<Prepared>) -> Draft {
+    writes.sort_unstable_by(|a, b| a.write.name_hash.cmp(&b.write.name_hash));
+    let (writes, values): (Vec<_>, Vec<_>) = writes
+        .into_iter()
+        .map(|prepared| (prepared.write, prepared.value))
+        .unzip();
+    let root = transaction::root(&writes).to_bytes();
+    Draft {
+        kind: EntryKind::Transaction,
+        visibility: transaction::visibility(&writes),
+        subject: root.clone(),
+        nonce: [0; 16],
+        not_after_ms: 0,
+        body: canonical::encode(&v1::Transaction { root, writes }),
+        values,
     }
 }

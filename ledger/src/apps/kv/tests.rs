@@ -184,8 +184,9 @@ fn only_the_present_key_reads_its_authors_bodies_and_only_at_one_member_and_time
     let mut proof = proof(&mut ledger, LICENCE, Bodies::Public, PAGE_VERSIONS);
     let leaves = own_values::lacking(&proof.pages[0]);
     let (chain_id, now) = (ledger.chain.id, ledger.now);
-    let signed =
-        |by, leaves: &[u64]| own_values::request(&chain_id, &key(by), 2, now, leaves).unwrap();
+    let signed = |by, leaves: &[own_values::Location]| {
+        own_values::request(&chain_id, &key(by), 2, now, leaves).unwrap()
+    };
     let answer = |ledger: &Ledger, request: &v1::BatchGetOwnBodiesRequest, member, now| {
         let answer = own_values::answer(&chain_id, &ledger.state, request, member, now);
         answer
@@ -229,7 +230,7 @@ fn only_the_present_key_reads_its_authors_bodies_and_only_at_one_member_and_time
         (signed(HEALTH, &leaves), "SIGNER_UNKNOWN"),
         (signed(STRANGER, &leaves), "SIGNER_UNKNOWN"),
         (signed(NOTARY, &leaves), "SENDER_NOT_INVOLVED"),
-        (signed(NEW_KEY, &[other_kind]), "SENDER_NOT_INVOLVED"),
+        (signed(NEW_KEY, &[(other_kind, 0)]), "SENDER_NOT_INVOLVED"),
     ] {
         assert_eq!(answer(&ledger, &request, 2, now), Err(reason));
     }
@@ -337,7 +338,9 @@ fn fields_stay_within_their_limits_and_only_a_restricted_body_is_salted() {
         (true, |it| it.salt = vec![1; 32].into()),
         (false, |it| it.salt.clear()),
         (false, |it| it.padding = vec![1].into()),
-        (false, |it| it.padding = vec![0; MAX_PADDING + 1].into()),
+        (false, |it| {
+            it.padding = vec![0; rules::MAX_PADDING + 1].into()
+        }),
     ];
     for (at, (is_public, change)) in invalid.into_iter().enumerate() {
         let entry = changed(&ledger, &value("valid", is_public), 1, HEALTH, change);

@@ -1,6 +1,6 @@
 //! Admission: the checks of an entry that need no state of the ledger.
 //!
-//! An admitted entry is within the limits, canonical, meant for this chain, bound to its body, and
+//! An admitted entry is within the limits, canonical, meant for this chain, bound to its body and values, and
 //! correctly signed. A node checks this for every submitted entry, and again for committed ones
 //! (`apply::Proposal`), so that a malicious leader cannot add invalid entries. An entry that fails
 //! leaves no trace on the ledger. Registration, time and rules are checked in `apply`.
@@ -10,6 +10,7 @@ use cairn_proto::v1::{self, EntryKind, SignaturePurpose, Visibility};
 use prost::Message;
 
 use crate::chain::Chain;
+use crate::data::transaction::{self, MAX_WRITES, TransactionError, VALUES_FIELD};
 use crate::encoding::canonical::{self, CanonicalError};
 use crate::entry;
 use crate::hash::{self, Hash};
@@ -91,6 +92,9 @@ pub enum AdmissionError {
     /// The hash of the body is not the one that was signed.
     #[error("the body is not the one that the envelope commits to")]
     BodyMismatch,
+    /// The writes or the values are invalid.
+    #[error(transparent)]
+    Transaction(#[from] TransactionError),
     /// The list of signatures is invalid.
     #[error("the signatures {0}")]
     Signatures(&'static str),
@@ -111,6 +115,7 @@ impl AdmissionError {
             Self::WrongChain { .. } => "WRONG_CHAIN",
             Self::Field { .. } => "ENVELOPE_FIELD",
             Self::BodyMismatch => "BODY_MISMATCH",
+            Self::Transaction(_) => "TRANSACTION_MALFORMED",
             Self::Signatures(_) => "SIGNATURES_MALFORMED",
             Self::BadSignature { .. } => "SIGNATURE_INVALID",
         }
@@ -135,12 +140,18 @@ impl Unverified {
     }
 }
 
-/// Decodes an entry from a client's canonical bytes. Signatures are counted before any is decoded,
-/// because two bytes can encode one that needs a hundred bytes of memory.
+/// Decodes an entry from a client's canonical bytes. Signatures and values are counted before any is
+/// decoded, because two bytes can encode one that needs a hundred bytes of memory.
 pub fn decode(bytes: &Bytes) -> Result<v1::SignedEntry, AdmissionError> {
     let signatures = canonical::elements(bytes, SIGNATURES);
     if signatures.take(MAX_SIGNATURES + 1).count() > MAX_SIGNATURES {
         return Err(AdmissionError::Signatures(TOO_MANY));
+    }
+    if canonical::elements(bytes, VALUES_FIELD)
+        .nth(MAX_WRITES)
+        .is_some()
+    {
+        return Err(TransactionError::Count.into());
     }
     Ok(canonical::decode_shared(bytes)?)
 }
@@ -169,6 +180,7 @@ pub(crate) fn parse(chain: &Chain, signed: v1::SignedEntry) -> Result<Admitted, 
     if !body_matches {
         return Err(AdmissionError::BodyMismatch);
     }
+    transaction::check(&envelope, &signed.body, &signed.values)?;
     check_signers(&envelope, &signed.signatures)?;
     Ok(Admitted {
         id: hash::plain(&signed.envelope),

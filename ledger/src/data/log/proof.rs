@@ -176,6 +176,16 @@ fn consistency(
     Ok(roots_of_ranges(state, tree, &ranges, known)?)
 }
 
+impl TreeHash {
+    /// The inclusion path of leaf `index` in the tree of `leaves`, computed without a state.
+    pub(crate) fn path_of(self, leaves: &[Hash], index: usize) -> impl Iterator<Item = Hash> {
+        let ranges = inclusion_ranges(index as u64, leaves.len() as u64);
+        ranges
+            .into_iter()
+            .map(move |range| self.root_of(&leaves[range.start as usize..range.end as usize]))
+    }
+}
+
 /// The subtrees beside the path from leaf `index` to the root: PATH of RFC 9162 2.1.3.1 in reverse
 /// order.
 pub(super) fn inclusion_ranges(index: u64, size: u64) -> Vec<Range<u64>> {

@@ -1,8 +1,11 @@
-//! Says whether a body is erased.
+//! Says whether a body, or a value of a transaction, is erased.
 //!
 //! An erasure names entries, or a kind and a height. The first empties their records in its block. The second only
 //! changes one value of the map, and the records are emptied later ([`Sweep`]). So the map alone decides: whoever
 //! reads a body asks [`erased_by`], and gets the same answer before and after its record was emptied.
+//!
+//! The body of a transaction is never erased. Each of its restricted values is, by its [`ValueId`] or by an erasure of
+//! the kind `NAMED_VALUE`, and readers ask [`value_erased_by`].
 //!
 //! Blocks that emptied all bodies of a kind would slow down writes, and stay in the history. The cost is two more
 //! lookups for each restricted body, and that the map keeps only the newest erasure of a kind.
@@ -13,12 +16,12 @@ use bytes::Bytes;
 use cairn_proto::v1::{self, EntryKind, Visibility};
 use prost::Message;
 
-use super::{corrupt, entry_at, entry_outcome};
+use super::{corrupt, entry_at, entry_outcome, values};
 use crate::data::state::{StateError, StateRead};
-use crate::data::{keyspace, map};
+use crate::data::{keyspace, map, transaction};
 use crate::hash::{self, Hash};
 
-/// The map's namespace of entries that an erasure has named; the key is the entry id.
+/// The map's namespace of what an erasure has named; the key is an entry id, or a [`ValueId`].
 pub const ERASED_NAMESPACE: &str = "erased";
 /// The map's namespace of the erasures of kinds; the key is empty.
 pub const ERASED_KINDS_NAMESPACE: &str = "erased kinds";
@@ -53,7 +56,45 @@ pub struct Entry<'a> {
     pub is_accepted: bool,
 }
 
-/// The erasure of a body.
+/// One value of a transaction.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct ValueId {
+    /// The transaction's id.
+    pub entry_id: Hash,
+    /// The position of the write, from 0.
+    pub position: u16,
+}
+
+impl ValueId {
+    /// The length of the encoding.
+    pub const LEN: usize = 34;
+
+    /// Entry id (32) ‖ position (2, big-endian), as in an erasure and in the map.
+    pub fn to_bytes(self) -> [u8; Self::LEN] {
+        let mut bytes = [0; Self::LEN];
+        bytes[..32].copy_from_slice(&self.entry_id.0);
+        bytes[32..].copy_from_slice(&self.position.to_be_bytes());
+        bytes
+    }
+
+    /// The values that an erasure lists by position. It can also erase a transaction of one write by its id.
+    pub fn listed_in(erasure: &v1::BodyErasure) -> impl Iterator<Item = ValueId> {
+        erasure
+            .values
+            .as_chunks::<{ Self::LEN }>()
+            .0
+            .iter()
+            .map(|bytes| {
+                let [entry_id @ .., high, low] = *bytes;
+                ValueId {
+                    entry_id: Hash(entry_id),
+                    position: u16::from_be_bytes([high, low]),
+                }
+            })
+    }
+}
+
+/// The erasure of a body or a value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Erased {
     /// The erasure that names the entry, or else the newest one of its kind.
@@ -68,12 +109,8 @@ pub fn erased_by(entry: Entry<'_>, read: ReadMap<'_>) -> Result<Option<Erased>, 
     if !has_restricted_body(envelope) {
         return Ok(None);
     }
-    let named: Option<v1::ErasedState> = message(read, ERASED_NAMESPACE, entry.id.as_bytes())?;
-    if let Some(named) = named {
-        return Ok(Some(Erased {
-            leaf_index: named.leaf_index,
-            is_named: true,
-        }));
+    if let Some(erased) = named_by(entry.id.as_bytes(), read)? {
+        return Ok(Some(erased));
     }
     for erased in kinds(read)? {
         let is_awaited =
@@ -88,6 +125,44 @@ pub fn erased_by(entry: Entry<'_>, read: ReadMap<'_>) -> Result<Option<Erased>, 
     Ok(None)
 }
 
+/// Whether a value is erased, and by which erasure. Ask only about a write that is restricted.
+pub fn value_erased_by(
+    id: ValueId,
+    position: Position,
+    read: ReadMap<'_>,
+) -> Result<Option<Erased>, StateError> {
+    if let Some(erased) = named_by(&id.to_bytes(), read)? {
+        return Ok(Some(erased));
+    }
+    let of_kind = kinds(read)?
+        .into_iter()
+        .find(|erased| covers_values(erased, position));
+    Ok(of_kind.map(|erased| Erased {
+        leaf_index: erased.leaf_index,
+        is_named: false,
+    }))
+}
+
+fn named_by(key: &[u8], read: ReadMap<'_>) -> Result<Option<Erased>, StateError> {
+    let named: Option<v1::ErasedState> = message(read, ERASED_NAMESPACE, key)?;
+    Ok(named.map(|named| Erased {
+        leaf_index: named.leaf_index,
+        is_named: true,
+    }))
+}
+
+/// Whether an erasure of a kind covers the restricted values of a transaction at `position`.
+pub fn covers_values(erased: &v1::ErasedKind, position: Position) -> bool {
+    erased.kind() == EntryKind::NamedValue && reaches(erased, position)
+}
+
+fn reaches(erased: &v1::ErasedKind, position: Position) -> bool {
+    match position {
+        Position::Height(height) => height <= erased.through_height,
+        Position::Leaf(leaf_index) => leaf_index < erased.tree_size,
+    }
+}
+
 /// The part of [`erased_by`] for one erasure of a kind. `is_awaited` is asked only about a chunk: whether it was
 /// accepted, and its order had not taken effect before the erasure. The order's last chunk reads it then.
 pub fn covers<E>(
@@ -96,11 +171,7 @@ pub fn covers<E>(
     position: Position,
     is_awaited: impl FnOnce() -> Result<bool, E>,
 ) -> Result<bool, E> {
-    let is_reached = match position {
-        Position::Height(height) => height <= erased.through_height,
-        Position::Leaf(leaf_index) => leaf_index < erased.tree_size,
-    };
-    Ok(is_reached
+    Ok(reaches(erased, position)
         && envelope.kind == erased.kind
         && has_restricted_body(envelope)
         && !(can_be_awaited(erased.kind()) && is_awaited()?))
@@ -111,9 +182,16 @@ pub fn can_be_awaited(kind: EntryKind) -> bool {
     kind == EntryKind::StatusChunk
 }
 
-/// Entries with an empty body have no record of it, so there is nothing to erase.
+/// Entries with an empty body have no record of it, so there is nothing to erase. A transaction's body is public.
 pub fn has_restricted_body(envelope: &v1::Envelope) -> bool {
-    envelope.visibility() == Visibility::Restricted && envelope.body_len > 0
+    envelope.visibility() == Visibility::Restricted
+        && envelope.body_len > 0
+        && envelope.kind() != EntryKind::Transaction
+}
+
+/// Whether the entry is a transaction with at least one restricted value.
+pub fn has_restricted_values(envelope: &v1::Envelope) -> bool {
+    envelope.visibility() == Visibility::Restricted && envelope.kind() == EntryKind::Transaction
 }
 
 fn order_was_open(
@@ -147,39 +225,80 @@ pub fn map_of(state: &dyn StateRead) -> impl Fn(&str, &[u8]) -> Result<Option<By
     move |namespace: &str, raw: &[u8]| map::get(state, &map::map_key(namespace, raw))
 }
 
-/// Whether `state` has recorded the entry with these bytes of an envelope, and its body is erased.
-pub fn is_erased(state: &dyn StateRead, envelope: &Bytes) -> Result<bool, StateError> {
-    let decoded = v1::Envelope::decode(envelope.clone()).unwrap_or_default();
-    if !has_restricted_body(&decoded) {
-        return Ok(false);
+/// What is erased of one entry.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct ErasedParts {
+    /// Whether the body is erased.
+    pub body: bool,
+    /// The positions of the erased values.
+    pub values: Vec<u16>,
+}
+
+impl ErasedParts {
+    /// Whether nothing is erased.
+    pub fn is_empty(&self) -> bool {
+        !self.body && self.values.is_empty()
     }
-    let id = hash::plain(envelope);
-    let Some(outcome) = entry_outcome(state, &id)? else {
-        return Ok(false);
+}
+
+/// What is erased of an entry, if `state` has recorded it. The values of a transaction are found only if the entry
+/// comes with its body.
+pub fn parts(state: &dyn StateRead, entry: &v1::SignedEntry) -> Result<ErasedParts, StateError> {
+    let mut parts = ErasedParts::default();
+    let envelope = v1::Envelope::decode(entry.envelope.clone()).unwrap_or_default();
+    if envelope.visibility() != Visibility::Restricted {
+        return Ok(parts);
+    }
+    let entry_id = hash::plain(&entry.envelope);
+    let Some(outcome) = entry_outcome(state, &entry_id)? else {
+        return Ok(parts);
     };
-    let entry = Entry {
-        id: &id,
-        envelope: &decoded,
+    let recorded = Entry {
+        id: &entry_id,
+        envelope: &envelope,
         position: Position::Height(outcome.height),
         is_accepted: outcome.rejected == 0,
     };
-    Ok(erased_by(entry, &map_of(state))?.is_some())
+    let read = map_of(state);
+    parts.body = erased_by(recorded, &read)?.is_some();
+    if has_restricted_values(&envelope) {
+        for (position, write) in (0..).zip(transaction::writes(&entry.body).unwrap_or_default()) {
+            let id = ValueId { entry_id, position };
+            if write.restricted && value_erased_by(id, recorded.position, &read)?.is_some() {
+                parts.values.push(position);
+            }
+        }
+    }
+    Ok(parts)
 }
 
-/// A record of `state`, as others may get it: an erased body is empty.
+/// A record of `state`, as others may get it: an erased body or value is empty.
 pub fn served(state: &dyn StateRead, key: &[u8], value: Bytes) -> Result<Bytes, StateError> {
-    let [keyspace::BODY, place @ ..] = key else {
+    let [keyspace::BODY, rest @ ..] = key else {
         return Ok(value);
     };
     if value.is_empty() {
         return Ok(value);
     }
-    let record = state.get(&keyspace::key(keyspace::ENTRY, &[place]))?;
-    let record = record.ok_or_else(|| corrupt(&entry_at(place), "only a body"))?;
-    Ok(match is_erased(state, &envelope_in(place, record)?)? {
-        true => Bytes::new(),
-        false => value,
-    })
+    let is_erased = match rest.split_first_chunk::<12>() {
+        Some((place, &[high, low])) => is_unswept(state, place, u16::from_be_bytes([high, low]))?,
+        _ => parts(state, &values::entry_without_body(state, rest)?)?.body,
+    };
+    Ok(if is_erased { Bytes::new() } else { value })
+}
+
+/// Whether an erasure of a kind covers a value. An erasure that names the value has emptied its record already.
+fn is_unswept(state: &dyn StateRead, place: &[u8], position: u16) -> Result<bool, StateError> {
+    let recorded_at = Position::Height(super::read_place(place)?.0);
+    if !kinds(&map_of(state))?
+        .iter()
+        .any(|erased| covers_values(erased, recorded_at))
+    {
+        return Ok(false);
+    }
+    let write = transaction::write_at(&values::body_at(state, place)?, position);
+    let write = write.ok_or_else(|| corrupt(&entry_at(place), "a value without a write"))?;
+    Ok(write.restricted)
 }
 
 fn envelope_in(place: &[u8], record: Bytes) -> Result<Bytes, StateError> {
@@ -187,7 +306,7 @@ fn envelope_in(place: &[u8], record: Bytes) -> Result<Bytes, StateError> {
     Ok(signed.envelope)
 }
 
-/// Whether this write of a block erases bodies.
+/// Whether this write of a block erases bodies or values.
 pub fn erases(key: &[u8], value: &[u8]) -> bool {
     static KINDS: LazyLock<Hash> = LazyLock::new(|| map::map_key(ERASED_KINDS_NAMESPACE, &[]));
     match key {
@@ -236,7 +355,7 @@ impl Sweep {
         self.next.0 > self.erased.through_height
     }
 
-    /// Reads some more entries, and returns the keys of their erased bodies, ascending.
+    /// Reads some more entries, and returns the keys of their erased bodies and values, ascending.
     pub fn next_keys(&mut self, state: &dyn StateRead) -> Result<Vec<Vec<u8>>, StateError> {
         if self.is_done() {
             return Ok(Vec::new());
@@ -271,6 +390,16 @@ impl Sweep {
                 is_awaited,
             )? {
                 keys.push(keyspace::key(keyspace::BODY, &[place]));
+            }
+            if has_restricted_values(&envelope)
+                && covers_values(&self.erased, Position::Height(height))
+            {
+                let writes = (0..).zip(values::writes_at(state, place)?);
+                let restricted = writes.filter(|(_, write)| write.restricted);
+                keys.extend(restricted.map(|(position, _)| values::key(place, position)));
+            }
+            if keys.len() >= PAGE {
+                break;
             }
         }
         Ok(keys)

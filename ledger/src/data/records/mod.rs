@@ -1,10 +1,11 @@
 //! The records that blocks write into the state, and functions to read them: tip, blocks, entries
-//! and outcomes. `prove` makes the inclusion proofs of entries, `scan` reads many entries, and `erased` says which
-//! bodies are erased.
+//! and outcomes. `prove` makes the inclusion proofs of entries, `scan` reads many entries, `values` has the records
+//! of transactions, and `erased` says which bodies and values are erased.
 
 pub mod erased;
 mod prove;
 mod scan;
+pub(crate) mod values;
 
 pub use prove::{prove_entries, prove_entry};
 pub(crate) use scan::scan_accepted;
@@ -18,6 +19,7 @@ use prost::{DecodeError, Message};
 
 use crate::chain::Chain;
 use crate::data::state::{Overlay, StateError, StateRead};
+use crate::data::transaction::VALUES_FIELD;
 use crate::data::{checkpoint, disclosure, keyspace};
 use crate::encoding::canonical;
 use crate::entry;
@@ -141,7 +143,7 @@ pub fn header_at(state: &dyn StateRead, height: u64) -> Result<Option<Bytes>, St
     Ok(Some(header))
 }
 
-/// Which bodies are read.
+/// Which bodies are read. The values of transactions are read like bodies.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Bodies {
     /// All bodies.
@@ -152,23 +154,36 @@ pub enum Bodies {
     None,
 }
 
-/// Stores an entry with the canonical bytes `bytes`. Its body, the last field, is stored
-/// separately, so that listings and proofs need not read bodies of several megabytes.
-pub(crate) fn put_entry(state: &mut Overlay<'_>, place: &[u8], bytes: &Bytes, body: &Bytes) {
-    let field = match body.len() {
-        0 => 0,
-        len => 1 + prost::length_delimiter_len(len) + len,
-    };
-    let rest = bytes.slice(..bytes.len() - field);
-    state.put(keyspace::key(keyspace::ENTRY, &[place]), rest);
-    if !body.is_empty() {
-        // Taken from `bytes`, so that no other buffer is kept in memory.
-        let body = bytes.slice(bytes.len() - body.len()..);
+/// Stores `entry`, whose canonical bytes are `bytes`. Its body and values, the last fields, have records of their own.
+/// So listings and proofs need not read megabytes, and the entry's record has nothing that is restricted.
+pub(crate) fn put_entry(
+    state: &mut Overlay<'_>,
+    place: &[u8],
+    bytes: &Bytes,
+    entry: &v1::SignedEntry,
+) {
+    /// The number of `SignedEntry.body`.
+    const BODY_FIELD: u32 = 3;
+    let field_len =
+        |content: &Bytes| 1 + prost::length_delimiter_len(content.len()) + content.len();
+    let body = Some(&entry.body).filter(|body| !body.is_empty());
+    let tail_len: usize = body.into_iter().chain(&entry.values).map(field_len).sum();
+    let head_len = bytes.len() - tail_len;
+    state.put(
+        keyspace::key(keyspace::ENTRY, &[place]),
+        bytes.slice(..head_len),
+    );
+    // Taken from `bytes`, so that no other buffer is kept in memory.
+    let tail = bytes.slice(head_len..);
+    if let Some(body) = canonical::elements(&tail, BODY_FIELD).next() {
         state.put(keyspace::key(keyspace::BODY, &[place]), body);
+    }
+    for (position, value) in (0..).zip(canonical::elements(&tail, VALUES_FIELD)) {
+        state.put(values::key(place, position), value);
     }
 }
 
-/// Decodes the entries of some records and adds the requested `bodies`, unless they are erased.
+/// Decodes the entries of some records and adds the requested `bodies` and values, unless they are erased.
 /// `is_accepted` gets a record's position.
 fn with_bodies(
     state: &dyn StateRead,
@@ -197,14 +212,19 @@ fn with_bodies(
             erased::erased_by(recorded, &erased::map_of(state)).map(|by| by.is_some())
         };
         if shown && envelope.body_len > 0 && !is_erased()? {
-            wanted.push(at);
+            wanted.push((at, envelope.kind()));
             keys.push(keyspace::key(keyspace::BODY, &[&place]));
         }
         entries.push(entry);
     }
     let found = state.multi_get(&keys)?;
-    for ((at, key), body) in wanted.into_iter().zip(keys).zip(found) {
-        entries[at].body = body.ok_or_else(|| corrupt(&entry_at(&key[1..]), "no body"))?;
+    for (((at, kind), key), body) in wanted.into_iter().zip(keys).zip(found) {
+        let place = &key[1..];
+        let entry = &mut entries[at];
+        entry.body = body.ok_or_else(|| corrupt(&entry_at(place), "no body"))?;
+        if kind == v1::EntryKind::Transaction {
+            entry.values = values::read_all(state, place, entry, bodies)?;
+        }
     }
     Ok(entries)
 }
@@ -360,7 +380,7 @@ pub fn read_signed(
     Ok(found.map(|(entry, record)| (entry, record.height)))
 }
 
-/// The entry at a leaf, with its position on the chain.
+/// The entry at a leaf, with its position on the chain. The fields that repeat the map are not set.
 pub fn read_entry(
     state: &dyn StateRead,
     leaf_index: u64,
@@ -379,13 +399,14 @@ pub fn read_entry(
         height,
         timestamp_ms: header.timestamp_ms,
         parent_hash: record.parent_hash.to_bytes(),
+        ..v1::Entry::default()
     }))
 }
 
-/// An entry of an earlier block, and the key of its body.
+/// An entry of an earlier block.
 pub(crate) struct Recorded {
-    /// The key of its body.
-    pub body_key: Vec<u8>,
+    /// Its height and position.
+    pub place: [u8; 12],
     /// Its envelope.
     pub envelope: v1::Envelope,
     /// Whether it was accepted and so has a leaf in the log.
@@ -395,6 +416,11 @@ pub(crate) struct Recorded {
 }
 
 impl Recorded {
+    /// The key of its body.
+    pub(crate) fn body_key(&self) -> Vec<u8> {
+        keyspace::key(keyspace::BODY, &[&self.place])
+    }
+
     /// Whether its body is erased. `id` is the entry's.
     pub(crate) fn is_erased(
         &self,
@@ -432,7 +458,7 @@ pub(crate) fn recorded(
     let signed = v1::SignedEntry::decode(signed).map_err(|e| lost(&e.to_string()))?;
     let envelope = v1::Envelope::decode(signed.envelope).map_err(|e| lost(&e.to_string()))?;
     Ok(Some(Recorded {
-        body_key: keyspace::key(keyspace::BODY, &[&place]),
+        place,
         envelope,
         accepted: outcome.rejected == 0,
         height: outcome.height,

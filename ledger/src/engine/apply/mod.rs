@@ -193,24 +193,38 @@ pub fn apply(
     proposal: &Proposal,
     place: Place,
 ) -> Result<Applied, ApplyError> {
-    let proposed = &proposal.fields;
     let parent = tip(state)?.ok_or(ApplyError::NoGenesis)?;
-    if let Some(entry) = &proposed.restart {
-        let certificate = proposed.certificate.clone().unwrap_or_default();
+    if let Some(entry) = &proposal.fields.restart {
+        let certificate = proposal.fields.certificate.clone().unwrap_or_default();
         return restart::restart(chain, state, &certificate, entry)
             .map_err(|error| ApplyError::Restart(error.to_string()));
     }
     let height = parent.header.height + 1;
-    let timestamp_ms = parent.header.timestamp_ms.max(proposed.timestamp_ms);
     let mut overlay = Overlay::new(state);
     let map_root = parent.map_root()?;
-    let ctx = Ctx::new(chain, timestamp_ms, height, &mut overlay, map_root, caches);
+    let ctx = Ctx::new(
+        chain,
+        parent.header.timestamp_ms,
+        height,
+        &mut overlay,
+        map_root,
+        caches,
+    );
     let mut ctx = ctx.with_kinds(kinds::is_erasable);
     let version = upgrade::at(&ctx, height, parent.header.rules_version)?;
     if !(1..=NEWEST_RULES).contains(&version) {
         return Err(ApplyError::RulesVersion { height, version });
     }
     ctx.edition = version.into();
+    let empty = Proposal::default();
+    let proposal = if proposal.is_readable_in(ctx.edition) {
+        proposal
+    } else {
+        &empty
+    };
+    let proposed = &proposal.fields;
+    let timestamp_ms = parent.header.timestamp_ms.max(proposed.timestamp_ms);
+    ctx.timestamp_ms = timestamp_ms;
     code::rewrite::advance(&mut ctx, &parent.header)?;
     lottery::rules::list_earlier(&mut ctx, &parent.header)?;
 
@@ -435,7 +449,7 @@ pub fn drop_reason(
 }
 
 /// The result that the entry would probably have in a block stamped `now_ms` after `state`, without
-/// the work of applying it. The check changes nothing. Of kinds that are sent in bulk, only the
+/// the work of applying it. The check changes nothing. Of most kinds that are sent in bulk, only the
 /// format and what nodes refuse is checked, because their rules do all of their work before they decide.
 pub fn dry_run(
     chain: &Chain,
@@ -443,7 +457,7 @@ pub fn dry_run(
     entry: &Admitted,
     now_ms: u64,
 ) -> Result<DryRun, StateError> {
-    let bulk = kinds::of(entry.envelope.kind()).filter(|kind| kind.bulk);
+    let bulk = kinds::of(entry.envelope.kind()).filter(|kind| !kind.has_dry_run);
     in_next_block(chain, state, entry, now_ms, |ctx, entry| match bulk {
         Some(kind) => {
             let in_time = rule::check_lifetime(ctx, entry.envelope).map_err(Rejection::from);
@@ -588,6 +602,7 @@ impl Block {
             signed_hash: entry.signed_hash,
         };
         ctx.leaf_index = self.next_leaf;
+        ctx.position = self.outcomes.len() as u32;
         let Ok(signed) = authenticated(ctx, entry)? else {
             self.dropped.push(dropped);
             return Ok(());
@@ -603,9 +618,8 @@ impl Block {
         }
         let weight = bytes.len() as u64 + work;
         allowance::count(ctx, &signed.author, weight, decided.is_err())?;
-        let position = self.outcomes.len() as u32;
-        let place = records::place(ctx.height, position);
-        records::put_entry(ctx.state, &place, bytes, entry.body());
+        let place = records::place(ctx.height, ctx.position);
+        records::put_entry(ctx.state, &place, bytes, &entry.signed);
         let outcome = match decided {
             Ok(()) => {
                 let leaf_index = self.next_leaf;

@@ -12,6 +12,7 @@ use prost::Message as _;
 
 use crate::chain::Chain;
 use crate::data::admission::{self, Admitted};
+use crate::edition::{Edition, TRANSACTIONS};
 use crate::encoding::canonical;
 use crate::engine::kinds;
 use crate::entry;
@@ -25,12 +26,14 @@ const ENTRIES: u32 = 4;
 const BUILT_ON: u32 = 5;
 
 /// A proposal that was read and checked.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub struct Proposal {
     /// All fields except the entries.
     pub(super) fields: v1::Proposal,
     /// The entries that fit into a block.
     pub(super) entries: Vec<ProposedEntry>,
+    /// Whether any entry has values, even one that is invalid or does not fit.
+    has_values: bool,
 }
 
 /// One entry of a proposal, after the checks without state.
@@ -48,6 +51,7 @@ impl Proposal {
     /// says for a leaf hash whether this node has already verified the entry's signatures.
     pub fn read(chain: &Chain, payload: &Bytes, known: &dyn Fn(&Hash) -> bool) -> Proposal {
         let mut fields: v1::Proposal = canonical::decode_shared(payload).unwrap_or_default();
+        let has_values = has_values(&fields);
         // A running ledger has no restart; only [`super::restart`] makes one.
         fields.restart = None;
         let entries = mem::take(&mut fields.entries).into_iter();
@@ -56,38 +60,34 @@ impl Proposal {
         // memory.
         let apart = |found: v1::Checkpoint| v1::Checkpoint::decode(canonical::encode(&found)).ok();
         fields.certificate = fields.certificate.and_then(apart);
-        Proposal::new(chain, fields, entries, known)
+        let entries = parse(chain, entries, known);
+        Proposal {
+            fields,
+            entries,
+            has_values,
+        }
     }
 
     /// Reads the proposal that a recorded block contains.
     pub fn of(chain: &Chain, mut fields: v1::Proposal, known: &dyn Fn(&Hash) -> bool) -> Proposal {
+        let has_values = has_values(&fields);
         let entries = mem::take(&mut fields.entries).into_iter();
         let entries = entries.map(|signed| {
             let bytes = canonical::encode(&signed);
             (signed, bytes)
         });
-        Proposal::new(chain, fields, entries, known)
+        let entries = parse(chain, entries, known);
+        Proposal {
+            fields,
+            entries,
+            has_values,
+        }
     }
 
-    /// Keeps the entries that fit into a block. A leader that proposes more only delays the rest.
-    fn new(
-        chain: &Chain,
-        fields: v1::Proposal,
-        entries: impl Iterator<Item = (v1::SignedEntry, Bytes)>,
-        known: &dyn Fn(&Hash) -> bool,
-    ) -> Proposal {
-        let limits = chain.limits();
-        let mut room = limits.max_block_bytes as usize;
-        let parse = |(signed, bytes): (v1::SignedEntry, Bytes)| {
-            debug_assert_eq!(signed.encoded_len(), bytes.len());
-            room = room.checked_sub(bytes.len())?;
-            let admitted = admission::parse(chain, signed).ok();
-            Some(ProposedEntry { bytes, admitted })
-        };
-        let entries = entries.take(limits.max_block_entries as usize);
-        let mut entries: Vec<_> = entries.map_while(parse).collect();
-        verify(chain, &mut entries, known);
-        Proposal { fields, entries }
+    /// Programs that know only an edition without transactions cannot decode a proposal with values, and take it for
+    /// an empty one. Every program must do the same, or a faulty leader could split the ledger.
+    pub(super) fn is_readable_in(&self, edition: Edition) -> bool {
+        !self.has_values || TRANSACTIONS.is_in(edition)
     }
 
     /// The certificate in the canonical bytes of a proposal, if it has one.
@@ -123,6 +123,31 @@ impl Proposal {
     pub fn certificate(&self) -> Option<&v1::Checkpoint> {
         self.fields.certificate.as_ref()
     }
+}
+
+fn has_values(proposal: &v1::Proposal) -> bool {
+    let mut entries = proposal.entries.iter().chain(&proposal.restart);
+    entries.any(|entry| !entry.values.is_empty())
+}
+
+/// Checks the entries that fit into a block. A leader that proposes more only delays the rest.
+fn parse(
+    chain: &Chain,
+    entries: impl Iterator<Item = (v1::SignedEntry, Bytes)>,
+    known: &dyn Fn(&Hash) -> bool,
+) -> Vec<ProposedEntry> {
+    let limits = chain.limits();
+    let mut room = limits.max_block_bytes as usize;
+    let parse = |(signed, bytes): (v1::SignedEntry, Bytes)| {
+        debug_assert_eq!(signed.encoded_len(), bytes.len());
+        room = room.checked_sub(bytes.len())?;
+        let admitted = admission::parse(chain, signed).ok();
+        Some(ProposedEntry { bytes, admitted })
+    };
+    let entries = entries.take(limits.max_block_entries as usize);
+    let mut entries: Vec<_> = entries.map_while(parse).collect();
+    verify(chain, &mut entries, known);
+    entries
 }
 
 /// Marks entries with an invalid signature as not admitted. All signatures are verified together, which is faster.

@@ -16,6 +16,7 @@ use crate::chain::{self, Chain, NEWEST_RULES};
 use crate::crypto::bls;
 use crate::data::admission::MAX_SIGNATURES;
 use crate::data::policy::{self, InvalidField, PolicyError, check_field, is_name, place};
+use crate::edition::TRANSACTIONS;
 use crate::encoding::canonical::{self, CanonicalError};
 use crate::runtime::signers;
 
@@ -170,6 +171,21 @@ fn check_authors(genesis: &v1::Genesis) -> Result<(), InvalidField> {
             || at("seed_key"),
             "is a member's or another author's too",
         )?;
+        if !author.approver.is_empty() {
+            check_field(
+                TRANSACTIONS.is_in(genesis.rules_version),
+                || at("approver"),
+                "needs edition 10 of the rules",
+            )?;
+            let is_registered = authors
+                .binary_search_by_key(&&author.approver, |other| &other.public_key)
+                .is_ok();
+            check_field(
+                is_registered && author.approver != author.public_key,
+                || at("approver"),
+                "must be the key of another author in the genesis",
+            )?;
+        }
     }
     check_field(
         authors.is_sorted_by(|a, b| a.public_key < b.public_key),

@@ -3,16 +3,22 @@
 //! It is no part of the state: each node builds its own, and no root covers it. A *term* is the hash of a
 //! kind, alone or with a subject or an author's id. The record `i` ‖ term (16) ‖ group (8) has a bit for each
 //! of the group's 64 leaves. So a busy author costs one record for 64 entries.
+//!
+//! A transaction is not indexed under each of its names, because the map already has the leaf of every version.
+//! `names` has the second table, of the names that each author has created.
+
+pub mod names;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use bytes::Bytes;
-use cairn_proto::v1;
+use cairn_proto::v1::{self, EntryKind};
 use ed25519_dalek::{Signer as _, SigningKey};
 use prost::Message as _;
 
 use super::kinds;
+use crate::apps::kv;
 use crate::crypto::ed25519;
 use crate::data::log::{self, TreeId};
 use crate::data::state::{Overlay, StateError, StateRead, Writes};
@@ -54,34 +60,54 @@ fn corrupt(detail: impl ToString) -> StateError {
     }
 }
 
-/// The sorted records for these leaves, which begin with a group.
+/// Finds the authors of keys, and reads each key once.
+#[derive(Default)]
+struct Owners(BTreeMap<Bytes, Bytes>);
+
+impl Owners {
+    /// A key belongs to one author for ever, so it does not matter when this is read.
+    fn id_of(&mut self, state: &dyn StateRead, key: &Bytes) -> Result<Bytes, StateError> {
+        if !self.0.contains_key(key) {
+            let owner: Option<v1::AuthorKey> = map::message(state, KEY_NAMESPACE, key)?;
+            self.0.insert(key.clone(), owner.unwrap_or_default().author);
+        }
+        Ok(self.0[key].clone())
+    }
+}
+
+/// The sorted records of both tables for these leaves, which begin with a group.
 pub fn records(state: &dyn StateRead, leaves: Range<u64>) -> Result<Writes, StateError> {
-    let (mut bitmaps, mut ids) = (BTreeMap::<_, u64>::new(), BTreeMap::new());
-    for (leaf, signed) in leaves.clone().zip(records::scan_accepted(state, leaves)?) {
+    let entries = Vec::from_iter(leaves.clone().zip(records::scan_accepted(state, leaves)?));
+    let mut records = term_records(state, &entries)?;
+    records.extend(names::records(state, &entries)?);
+    records.sort_unstable();
+    Ok(records)
+}
+
+fn term_records(
+    state: &dyn StateRead,
+    entries: &[(u64, v1::SignedEntry)],
+) -> Result<Writes, StateError> {
+    let mut bitmaps = BTreeMap::<_, u64>::new();
+    let mut owners = Owners::default();
+    for (leaf, signed) in entries {
         let v1::Envelope { kind, subject, .. } =
-            v1::Envelope::decode(signed.envelope).map_err(corrupt)?;
+            v1::Envelope::decode(signed.envelope.clone()).map_err(corrupt)?;
         let mut add =
             |with| *bitmaps.entry((leaf / GROUP, kind, with)).or_default() |= 1 << (leaf % GROUP);
         add(With::Anything);
         if !subject.is_empty() {
             add(With::Subject(subject));
         }
-        for v1::Signature { public_key, .. } in signed.signatures {
-            if !ids.contains_key(&public_key) {
-                // A key belongs to one author for ever, so it does not matter when this is read.
-                let owner: Option<v1::AuthorKey> = map::message(state, KEY_NAMESPACE, &public_key)?;
-                ids.insert(public_key.clone(), owner.unwrap_or_default().author);
-            }
-            add(With::Signer(ids[&public_key].clone()));
+        for signature in &signed.signatures {
+            add(With::Signer(owners.id_of(state, &signature.public_key)?));
         }
     }
     let records = bitmaps.into_iter().map(|((group, kind, with), bits)| {
         let key = [&term(kind, &with)[..], &group.to_be_bytes()].concat();
         (key, Bytes::copy_from_slice(&bits.to_be_bytes()))
     });
-    let mut records: Writes = records.collect();
-    records.sort_unstable();
-    Ok(records)
+    Ok(records.collect())
 }
 
 /// An index, and the state that it belongs to.
@@ -108,13 +134,42 @@ impl Index<'_> {
         Ok(sign(key, chain_id, &log_root, request, leaf_indexes))
     }
 
+    /// Whether `request` asks for register writes only of the kind `NAMED_VALUE`, although a transaction in the log of
+    /// `size` leaves meets its conditions. The caller would take a replaced value for the latest one.
+    pub fn omits_transaction(
+        &self,
+        request: &v1::ListLeavesRequest,
+        size: u64,
+    ) -> Result<bool, StateError> {
+        let asks_for = |kind: EntryKind| request.kinds.contains(&kind.into());
+        if !asks_for(EntryKind::NamedValue) || asks_for(EntryKind::Transaction) {
+            return Ok(false);
+        }
+        let transactions = v1::ListLeavesRequest {
+            kinds: vec![EntryKind::Transaction.into()],
+            ..request.clone()
+        };
+        Ok(!self
+            .find(&transactions, request.start_leaf..size)?
+            .is_empty())
+    }
+
+    /// The entries that are not indexed yet, before the leaf `end`.
+    fn unindexed(&self, end: u64) -> Result<Vec<(u64, v1::SignedEntry)>, StateError> {
+        let leaves = self.indexed..end;
+        Ok(leaves
+            .clone()
+            .zip(records::scan_accepted(self.state, leaves)?)
+            .collect())
+    }
+
     fn find(
         &self,
         request: &v1::ListLeavesRequest,
         within: Range<u64>,
     ) -> Result<Vec<u64>, StateError> {
         let mut all = Overlay::new(self.records);
-        all.extend(records(self.state, self.indexed..within.end)?);
+        all.extend(term_records(self.state, &self.unindexed(within.end)?)?);
         let is_wanted = |kind: &i32| request.kinds.is_empty() || request.kinds.contains(kind);
         let conditions = match (&request.subject[..], &request.signers[..]) {
             ([], []) => vec![With::Anything],
@@ -130,7 +185,55 @@ impl Index<'_> {
                 found.extend(leaves_of(&all, &term(kind, with), &within)?);
             }
         }
+        let wants_transactions = is_wanted(&EntryKind::Transaction.into());
+        if let Some(name_hash) = Hash::from_slice(&request.subject).filter(|_| wants_transactions) {
+            found.extend(self.transactions_of(&name_hash, &within)?);
+        }
         Ok(found.into_iter().take(PAGE).collect())
+    }
+
+    /// The leaves of the first transactions that write a name: all of them, or a page.
+    fn transactions_of(
+        &self,
+        name_hash: &Hash,
+        within: &Range<u64>,
+    ) -> Result<Vec<u64>, StateError> {
+        let Some(latest) = map::message::<v1::KvState>(self.state, kv::NAMESPACE, &name_hash.0)?
+        else {
+            return Ok(Vec::new());
+        };
+        let state_of = |version: u64| {
+            if version == latest.version {
+                return Ok(latest.clone());
+            }
+            let state = map::message(
+                self.state,
+                kv::NAMESPACE,
+                &kv::earlier_key(name_hash, version),
+            )?;
+            state.ok_or_else(|| corrupt("the state of a version is missing"))
+        };
+        // Later versions have later leaves, so the first one in the range is found by bisection.
+        let mut candidates = 1..latest.version + 1;
+        while !candidates.is_empty() {
+            let middle = candidates.start.midpoint(candidates.end);
+            if state_of(middle)?.leaf_index < within.start {
+                candidates.start = middle + 1;
+            } else {
+                candidates.end = middle;
+            }
+        }
+        let mut leaves = Vec::new();
+        for version in candidates.start..=latest.version {
+            let state: v1::KvState = state_of(version)?;
+            if state.leaf_index >= within.end || leaves.len() == PAGE {
+                break;
+            }
+            if state.count > 0 {
+                leaves.push(state.leaf_index);
+            }
+        }
+        Ok(leaves)
     }
 
     /// The leaf and the kind of the accepted entry with this id.

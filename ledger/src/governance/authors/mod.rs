@@ -13,7 +13,7 @@ use crate::edition::NO_FORMER_KEYS;
 use crate::encoding::canonical;
 use crate::governance::members;
 use crate::runtime::ctx::Ctx;
-use crate::runtime::rejection::{RuleError, require, require_field};
+use crate::runtime::rejection::{Rejection, RuleError, require, require_field, require_with};
 use crate::runtime::rule::{AuthenticatedEntry, Kind, kind};
 use crate::runtime::{allowance, signers};
 
@@ -34,6 +34,21 @@ fn register(
     }
     let free = signers::is_free(ctx, &author.public_key)?;
     require(free, RejectReason::AuthorKeyTaken)?;
+    if !author.approver.is_empty() {
+        // The new author is not registered yet, so it cannot be its own approver.
+        let approver = ctx.author(&author.approver)?;
+        let approver = approver.ok_or_else(|| {
+            Rejection::new(
+                RejectReason::AuthorUnknown,
+                "approver: the id of another author, who is registered already",
+            )
+        })?;
+        require_with(
+            !approver.public_key.is_empty(),
+            RejectReason::AuthorRevoked,
+            "approver: its key is revoked",
+        )?;
+    }
     if !author.seed_key.is_empty() {
         let known = signers::contributor(ctx, &author.seed_key)?.is_some();
         let members = members::current_set(ctx)?.members;

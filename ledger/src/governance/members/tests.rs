@@ -554,6 +554,7 @@ fn from_edition_6_on_no_author_gets_a_former_seed_key() {
         role: Role::Institute as i32,
         seed_key: former.public_key().to_vec().into(),
         seed_key_proof: bls::prove_possession(&former).to_vec().into(),
+        approver: Default::default(),
     };
     let draft = ledger.draft(EntryKind::AuthorRegister, &author.public_key, &author);
     let entry = ledger.compose(draft, OFFICES[0], &[OFFICES[1], OFFICES[3]]);

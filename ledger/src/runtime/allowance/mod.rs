@@ -20,7 +20,7 @@ pub const NAMESPACE: &str = "allowance";
 pub const HOUR_MS: u64 = 3_600_000;
 /// Quota of recorded bytes per hour. Ten million health codes with their holders are 640 MB of
 /// entries, and the largest roster is 270 MB.
-pub(crate) const MAX_RECORDED: u64 = 1 << 30;
+pub const MAX_RECORDED: u64 = 1 << 30;
 /// The part of the quota that rejected entries may use. All that a client's stream has in transit is
 /// rejected if its first entry is, and this permits several such mistakes per hour.
 pub const MAX_REJECTED: u64 = 64 << 20;
@@ -35,10 +35,18 @@ const ENTRY_OVERHEAD: u64 = 256;
 pub(crate) const PAIRING: u64 = 16 << 10;
 /// Cost of looking up a health code for an order.
 pub(crate) const CODE: u64 = 16;
+/// Cost of reading and writing the states of a name in a transaction.
+pub(crate) const WRITE: u64 = 128;
 /// Cost of reading a recorded entry again.
 pub(crate) const RECORD: u64 = 4 << 10;
 /// Cost of looking up a prize and its rank.
 pub(crate) const PLACE: u64 = 128;
+
+/// The part of its author's quota that an accepted entry of a register uses: one with these `bytes`, and with so many
+/// `writes` if it is a transaction.
+pub fn register_weight(bytes: usize, writes: usize) -> u64 {
+    bytes as u64 + WRITE * writes as u64 + ENTRY_OVERHEAD
+}
 
 fn hour_of(ctx: &Ctx<'_, '_>, author: &[u8]) -> Result<v1::AuthorHour, StateError> {
     let hour = ctx.timestamp_ms / HOUR_MS;

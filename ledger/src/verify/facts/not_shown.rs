@@ -24,6 +24,8 @@ pub enum NotShown {
     LaterChanges,
     /// What an entry says whose body is missing.
     Body,
+    /// The names and values of a transaction, which are not in its body.
+    TransactionValues,
     /// Who holds a health code.
     Holder,
     /// Whose row it is, if it was not opened.
@@ -49,6 +51,7 @@ impl NotShown {
             NotShown::Omissions => "omissions",
             NotShown::LaterChanges => "later-changes",
             NotShown::Body => "body",
+            NotShown::TransactionValues => "transaction-values",
             NotShown::Holder => "holder",
             NotShown::RowOwner => "row-owner",
             NotShown::Value => "value",
@@ -75,6 +78,7 @@ impl fmt::Display for NotShown {
             }
             NotShown::LaterChanges => "changes after the time in latest as of",
             NotShown::Body => "the content of the body, which is not in this file",
+            NotShown::TransactionValues => "the names and values of this transaction: the proof of a name shows them",
             NotShown::Holder => "whose code it is",
             NotShown::RowOwner => "whose row it is",
             NotShown::Value => "the values that are withheld or erased",
@@ -103,7 +107,9 @@ pub fn of_checkpoint() -> Vec<NotShown> {
 /// What the receipt of an entry of this kind does not show.
 pub fn of_receipt(kind: EntryKind, has_body: bool) -> Vec<NotShown> {
     let later = ValueStatus::of(kind, 0, None).map(|_| NotShown::LaterVersions);
-    let others = and((!has_body).then_some(NotShown::Body));
+    let body = (!has_body).then_some(NotShown::Body);
+    let values = (kind == EntryKind::Transaction).then_some(NotShown::TransactionValues);
+    let others = and(body.into_iter().chain(values));
     later.into_iter().chain(others).collect()
 }
 

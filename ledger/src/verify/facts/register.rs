@@ -6,6 +6,7 @@ use std::fmt;
 use bytes::Bytes;
 use cairn_proto::v1::{self, EntryKind};
 
+use crate::apps::kv::recorded::is_register_write;
 use crate::verify::{Content, Version};
 
 /// What a reader is told of an author whose key is revoked.
@@ -25,9 +26,9 @@ pub enum ValueStatus {
 
 impl ValueStatus {
     /// The standing of the entry at this leaf, or `None` if it puts no value. `latest` is the proven latest state
-    /// under the entry's subject, if the reader has asked for it.
+    /// under the name hash of one of its writes, if the reader has asked for it.
     pub fn of(kind: EntryKind, leaf_index: u64, latest: Option<&v1::KvState>) -> Option<Self> {
-        (kind == EntryKind::NamedValue).then_some(match latest {
+        is_register_write(kind).then_some(match latest {
             Some(latest) if latest.leaf_index == leaf_index => ValueStatus::Latest,
             Some(latest) if latest.leaf_index > leaf_index => ValueStatus::Replaced(latest.version),
             // An earlier version is the answer of a node that is behind.

@@ -3,15 +3,15 @@
 use std::ops::Range;
 
 use bytes::Bytes;
-use cairn_proto::v1;
+use cairn_proto::v1::{self, EntryKind};
 use prost::Message as _;
 
 use super::cursor::{Cursor, corrupt, ensure};
 use super::tally::Tally;
 use crate::data::log::{self, TreeId};
-use crate::data::records::{self, erased};
+use crate::data::records::{self, erased, values};
 use crate::data::state::{StateError, StateRead};
-use crate::data::{admission, checkpoint, header, keyspace};
+use crate::data::{admission, checkpoint, header, keyspace, transaction};
 use crate::engine::apply::outcomes_root;
 use crate::hash::{self, Hash};
 
@@ -58,6 +58,7 @@ pub(super) fn check(
         entries: cursor(keyspace::ENTRY, heights),
         bodies: cursor(keyspace::BODY, heights),
         leaves: cursor(keyspace::LEAF, &leaves),
+        write_paths: cursor(keyspace::WRITE_PATHS, &leaves),
         hashes: hashes.into_iter(),
         size,
         tally: Tally::default(),
@@ -70,6 +71,7 @@ pub(super) fn check(
         records.entries,
         records.bodies,
         records.leaves,
+        records.write_paths,
     ] {
         if let Some((key, _)) = cursor.next()? {
             return Err(corrupt(hex::encode(key), "belongs to no block"));
@@ -87,6 +89,7 @@ struct Records<'a> {
     entries: Cursor<'a>,
     bodies: Cursor<'a>,
     leaves: Cursor<'a>,
+    write_paths: Cursor<'a>,
     hashes: std::vec::IntoIter<Hash>,
     /// The size of the log so far.
     size: u64,
@@ -119,6 +122,58 @@ impl Records<'_> {
         Ok(checkpoint::header_hash(&block.header))
     }
 
+    /// Checks a stored body or value against its `hash`, and returns what is wrong with it. The map, which is
+    /// verified too, says what is `erased`. After an erasure of its `kind`, a record stays until the node has swept it.
+    fn content(
+        &mut self,
+        stored: &[u8],
+        hash: &[u8],
+        erased: Option<erased::Erased>,
+        kind: EntryKind,
+        height: u64,
+    ) -> Option<&'static str> {
+        self.tally.has_erased |= erased.is_some();
+        if erased.is_some_and(|erased| erased.is_named || stored.is_empty()) {
+            return (!stored.is_empty()).then_some("its erased body is there");
+        }
+        if erased.is_some() {
+            self.tally.note_unswept(kind.into(), height);
+        }
+        (hash::plain(stored).0 != hash).then_some("another body")
+    }
+
+    /// Checks the values of the transaction at `place`.
+    fn values(
+        &mut self,
+        place: &[u8],
+        entry_id: Hash,
+        height: u64,
+        writes: &[v1::Write],
+    ) -> Result<(), StateError> {
+        for (position, write) in (0..).zip(writes) {
+            let value = self.bodies.expect(&values::key(place, position)[1..])?;
+            let mut erased = None;
+            if write.restricted {
+                let id = erased::ValueId { entry_id, position };
+                let recorded_at = erased::Position::Height(height);
+                erased = erased::value_erased_by(id, recorded_at, &erased::map_of(self.state))?;
+            }
+            if let Some(problem) = self.content(
+                &value,
+                &write.commitment,
+                erased,
+                EntryKind::NamedValue,
+                height,
+            ) {
+                return Err(corrupt(
+                    format!("value {position} of entry {entry_id}"),
+                    problem,
+                ));
+            }
+        }
+        Ok(())
+    }
+
     fn entry(
         &mut self,
         height: u64,
@@ -134,7 +189,11 @@ impl Records<'_> {
             .map_err(|error| corrupt(name(), error))?;
         let id = hash::plain(&signed.envelope);
         ensure(id.to_bytes() == outcome.entry_id, name, "another entry")?;
-        ensure(signed.body.is_empty(), name, "a body with its envelope")?;
+        ensure(
+            signed.body.is_empty() && signed.values.is_empty(),
+            name,
+            "a body with its envelope",
+        )?;
         let body = match envelope.body_len {
             0 => Bytes::new(),
             _ => self.bodies.expect(&place)?,
@@ -145,17 +204,23 @@ impl Records<'_> {
             position: erased::Position::Height(height),
             is_accepted: outcome.rejected == 0,
         };
-        // The map, which is verified too, says what is erased. After an erasure of its kind, a body stays until
-        // the node has swept it.
         let erased = erased::erased_by(recorded, &erased::map_of(self.state))?;
-        self.tally.has_erased |= erased.is_some();
-        if erased.is_some_and(|it| it.is_named || body.is_empty()) {
-            ensure(body.is_empty(), name, "its erased body is there")?;
-        } else {
-            let own = hash::plain(&body).to_bytes() == envelope.body_hash;
-            ensure(own, name, "another body")?;
-            if erased.is_some() {
-                self.tally.note_unswept(envelope.kind, height);
+        if let Some(problem) =
+            self.content(&body, &envelope.body_hash, erased, envelope.kind(), height)
+        {
+            return Err(corrupt(name(), problem));
+        }
+        if envelope.kind() == EntryKind::Transaction {
+            let writes = transaction::writes(&body).map_err(|error| corrupt(name(), error))?;
+            self.values(&place, id, height, &writes)?;
+            if outcome.rejected == 0 {
+                for (key, record) in values::path_records(outcome.leaf_index, &place, &writes) {
+                    ensure(
+                        self.write_paths.expect(&key[1..])? == record,
+                        name,
+                        "another path of a write",
+                    )?;
+                }
             }
         }
         self.tally.entries += 1;

@@ -16,6 +16,7 @@ use crate::apps::lottery::rules::{rebuild_indexes, rebuild_voided};
 use crate::chain::Chain;
 use crate::data::keyspace::{
     self, ACT, BLOCK, BODY, ENTRY, EPOCH, HISTORY, LEAF, MAP_PAGE, MAP_VALUE, OUTCOME, TILE, TIP,
+    WRITE_PATHS,
 };
 use crate::data::log::TreeId;
 use crate::data::records;
@@ -31,7 +32,17 @@ pub fn is_verified(key: &[u8]) -> bool {
     match key {
         [TILE, tree @ ..] => tree.starts_with(TreeId::LEDGER.as_bytes()),
         [kind, ..] => [
-            BLOCK, BODY, ENTRY, EPOCH, HISTORY, LEAF, MAP_PAGE, MAP_VALUE, OUTCOME, TIP,
+            BLOCK,
+            BODY,
+            ENTRY,
+            EPOCH,
+            HISTORY,
+            LEAF,
+            MAP_PAGE,
+            MAP_VALUE,
+            OUTCOME,
+            TIP,
+            WRITE_PATHS,
         ]
         .contains(kind),
         [] => false,

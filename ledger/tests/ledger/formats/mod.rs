@@ -125,6 +125,7 @@ fn draft_of(v: &Value) -> Draft {
         nonce: bytes(&v["nonce"]).try_into().unwrap(),
         not_after_ms: number(&v["not_after_ms"]),
         body: bytes(&v["body"]).into(),
+        values: Vec::new(),
     }
 }
 

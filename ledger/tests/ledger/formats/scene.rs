@@ -124,6 +124,7 @@ fn evidence(document: &[u8]) -> Draft {
             title: "Minutes of the draw".to_owned(),
             custodian: "Notary office".to_owned(),
         }),
+        values: Vec::new(),
     }
 }
 
@@ -141,6 +142,7 @@ fn codes() -> Draft {
             holders: Bytes::new(),
             ..Default::default()
         }),
+        values: Vec::new(),
     }
 }
 
@@ -169,6 +171,7 @@ pub fn late_order() -> Draft {
             rule_version: "2022-06".to_owned(),
             corrects: Bytes::new(),
         }),
+        values: Vec::new(),
     }
 }
 

@@ -3,12 +3,13 @@
 use std::sync::Arc;
 
 use cairn_ledger::data::records::Bodies;
+use cairn_ledger::edition::TRANSACTIONS;
 use cairn_ledger::engine::index::{MAX_SIGNERS, PAGE};
 use cairn_proto::v1;
 use cairn_proto::v1::index_service_server::IndexService;
 use tonic::{Code, Request, Response, Status};
 
-use super::ledger::{check_size_reached, entries};
+use super::ledger::entries;
 use super::reader::{Reader, hash};
 use crate::api::audit_log::RestrictedAccess;
 use crate::api::errors::{Failure, invalid, reason};
@@ -51,6 +52,21 @@ fn check(request: &v1::ListLeavesRequest) -> Result<(), Status> {
         .try_for_each(|id| hash("signers", id).map(drop))
 }
 
+/// The size of the log that a request searches.
+fn searched_size(reader: &Reader, requested: u64) -> Result<u64, Status> {
+    reader.check_size(requested)?;
+    Ok(if requested == 0 {
+        reader.header().tree_size
+    } else {
+        requested
+    })
+}
+
+fn not_ready() -> Status {
+    let message = "this node is still building its index: ask another one, or use ListEntries";
+    Failure::new(Code::Unavailable, reason::INDEX_NOT_READY, message).into()
+}
+
 #[tonic::async_trait]
 impl IndexService for IndexApi {
     async fn list_leaves(
@@ -60,17 +76,39 @@ impl IndexService for IndexApi {
         let request = request.into_inner();
         check(&request)?;
         let reader = Reader::newest(&self.backend)?;
-        let size = match request.tree_size {
-            0 => reader.header().tree_size,
-            size => size,
-        };
-        check_size_reached(&reader, size)?;
-        let answer = self.index.answer(&reader.view, &request, size);
-        answer.map(Response::new).ok_or_else(|| {
-            let message =
-                "this node is still building its index: ask another one, or use ListEntries";
-            Failure::new(Code::Unavailable, reason::INDEX_NOT_READY, message).into()
-        })
+        let size = searched_size(&reader, request.tree_size)?;
+        let has_transactions = TRANSACTIONS.is_in(reader.header().rules_version);
+        let response = self
+            .index
+            .search(&reader.view, size, |index, chain_id, key| {
+                if has_transactions && index.omits_transaction(&request, size)? {
+                    return Ok(None);
+                }
+                index.answer(&request, size, chain_id, key).map(Some)
+            });
+        let response = response.ok_or_else(not_ready)?.ok_or_else(|| {
+            invalid(
+                "kinds",
+                "has NAMED_VALUE, but later versions are in transactions: add TRANSACTION, and read its writes",
+            )
+        })?;
+        Ok(Response::new(response))
+    }
+
+    async fn list_names(
+        &self,
+        request: Request<v1::ListNamesRequest>,
+    ) -> Result<Response<v1::ListNamesResponse>, Status> {
+        let request = request.into_inner();
+        hash("author", &request.author)?;
+        let reader = Reader::newest(&self.backend)?;
+        let size = searched_size(&reader, request.tree_size)?;
+        let response = self
+            .index
+            .search(&reader.view, size, |index, chain_id, key| {
+                index.list_names(&request, size, chain_id, key)
+            });
+        response.map(Response::new).ok_or_else(not_ready)
     }
 
     async fn batch_get_entries(
@@ -85,10 +123,7 @@ impl IndexService for IndexApi {
             ));
         }
         let reader = Reader::newest(&self.backend)?;
-        check_size_reached(
-            &reader,
-            leaves.iter().max().map_or(0, |last| last.saturating_add(1)),
-        )?;
+        reader.check_size(leaves.iter().max().map_or(0, |last| last.saturating_add(1)))?;
         let bodies = if request.get_ref().without_bodies {
             Bodies::None
         } else {

@@ -17,7 +17,6 @@ use tonic::{Code, Request, Response, Status};
 
 use super::disk_reads::answer;
 use super::inbox;
-use super::ledger::check_size_reached;
 use super::reader::{Reader, hash};
 use crate::api::audit_log::{AuditLog, RestrictedAccess};
 use crate::api::errors::{self, Failure, invalid, reason};
@@ -74,13 +73,14 @@ impl KvApi {
         &self,
         request: &Request<R>,
         (author, name): (&[u8], &str),
+        min_tree_size: u64,
         read: impl Fn(Source<'_>, &Hash) -> Result<T, StateError> + Send + 'static,
     ) -> Result<Response<T>, Status> {
         hash("author", author)?;
         check_name(name)
             .map_err(|why| Failure::new(Code::InvalidArgument, reason::FIELD_INVALID, why))?;
         let key = name_hash(author, name);
-        let reader = Reader::current(&self.backend, request)?;
+        let reader = Reader::current_reaching(&self.backend, request, min_tree_size).await?;
         self.restricted
             .read(request, format_args!("the values under {key}"))?;
         let bodies = self.restricted.bodies();
@@ -95,11 +95,20 @@ impl KvService for KvApi {
         request: Request<v1::GetValueRequest>,
     ) -> Result<Response<v1::GetValueResponse>, Status> {
         let asked = request.get_ref();
-        let v1::GetValueRequest { author, name } = asked.clone();
-        self.read(&request, (&asked.author, &asked.name), move |source, _| {
-            let proof = source.proof(author.clone(), name.clone(), 1)?;
-            Ok(v1::GetValueResponse { proof: Some(proof) })
-        })
+        let v1::GetValueRequest {
+            author,
+            name,
+            min_tree_size,
+        } = asked.clone();
+        self.read(
+            &request,
+            (&asked.author, &asked.name),
+            min_tree_size,
+            move |source, _| {
+                let proof = source.proof(author.clone(), name.clone(), 1)?;
+                Ok(v1::GetValueResponse { proof: Some(proof) })
+            },
+        )
         .await
     }
 
@@ -112,10 +121,12 @@ impl KvService for KvApi {
             author,
             name,
             from_version,
+            min_tree_size,
         } = asked.clone();
         let read = self.read(
             &request,
             (&asked.author, &asked.name),
+            min_tree_size,
             move |source, key| {
                 let mut answer = v1::ListVersionsResponse::default();
                 match from_version {
@@ -150,7 +161,9 @@ impl KvService for KvApi {
         request: Request<v1::BatchGetVersionsRequest>,
     ) -> Result<Response<v1::BatchGetVersionsResponse>, Status> {
         let keys = latest_keys(&request.get_ref().name_hashes)?;
-        let reader = Reader::current(&self.backend, &request)?;
+        let reader =
+            Reader::current_reaching(&self.backend, &request, request.get_ref().min_tree_size)
+                .await?;
         answer(move || {
             Ok(v1::BatchGetVersionsResponse {
                 proofs: reader.map_proofs(&keys)?,
@@ -169,7 +182,9 @@ impl KvService for KvApi {
         let named = fmt::from_fn(|f| {
             (names.iter()).try_for_each(|name| write!(f, " {}", hex::encode(name)))
         });
-        let reader = Reader::current(&self.backend, &request)?;
+        let reader =
+            Reader::current_reaching(&self.backend, &request, request.get_ref().min_tree_size)
+                .await?;
         self.restricted
             .read(&request, format!("the latest values under{named}"))?;
         let bodies = self.restricted.bodies();
@@ -190,11 +205,18 @@ impl KvService for KvApi {
             return Err(Failure::new(Code::PermissionDenied, reason::TLS_REQUIRED, message).into());
         }
         let request = request.into_inner();
-        let leaves = request.leaf_indexes.clone();
-        check_length("leaf_indexes", &leaves)?;
+        let leaves = &request.leaf_indexes;
+        check_length("leaf_indexes", leaves)?;
+        if ![0, leaves.len()].contains(&request.positions.len()) {
+            return Err(invalid(
+                "positions",
+                "must be empty, or have one item for each leaf",
+            ));
+        }
+        let locations = Vec::from_iter(own_values::locations(&request));
         let reader = Reader::newest(&self.backend)?;
         let last = leaves.iter().max();
-        check_size_reached(&reader, last.map_or(0, |last| last.saturating_add(1)))?;
+        reader.check_size(last.map_or(0, |last| last.saturating_add(1)))?;
         let (chain_id, member, now_ms) = (self.chain_id, self.member, self.backend.now_ms());
         let read = answer(move || {
             own_values::answer(&chain_id, &*reader.view, &request, member, now_ms)
@@ -203,8 +225,12 @@ impl KvService for KvApi {
         let (author, answer) = read.await?.into_inner();
         if !answer.bodies.is_empty() {
             let who = format!("the author {}", hex::encode(author));
-            let read = &leaves[..answer.bodies.len()];
-            (self.audit_log).record(&who, format_args!("its own entries {read:?}"))?;
+            let (leaves, positions): (Vec<u64>, Vec<u32>) =
+                locations.into_iter().take(answer.bodies.len()).unzip();
+            (self.audit_log).record(
+                &who,
+                format_args!("its own entries {leaves:?}, writes {positions:?}"),
+            )?;
         }
         Ok(Response::new(answer))
     }

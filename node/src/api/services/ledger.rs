@@ -10,9 +10,12 @@ use cairn_consensus::Core;
 use cairn_ledger::apps::evidence;
 use cairn_ledger::apps::health_codes::code::rewrite;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::data::map;
 use cairn_ledger::data::records::{self, Bodies};
+use cairn_ledger::data::state::{StateError, StateRead};
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
+use cairn_ledger::runtime::signers;
 use cairn_proto::submission::awaited;
 use cairn_proto::v1;
 use cairn_proto::v1::ledger_service_server::LedgerService;
@@ -113,7 +116,7 @@ fn leaf(core: &Core, reader: &Reader, key: Option<Key>) -> Result<u64, Status> {
             match status.state() {
                 // The view can lag behind the certificate, for example while its state is rebuilt.
                 v1::EntryState::Certified => {
-                    check_size_reached(reader, status.leaf_index + 1)?;
+                    reader.check_size(status.leaf_index + 1)?;
                     Ok(status.leaf_index)
                 }
                 v1::EntryState::Committed => covered(status.leaf_index, format!("entry {id}")),
@@ -142,7 +145,25 @@ pub(super) fn stream_permit(kind: &Arc<Semaphore>) -> Result<OwnedSemaphorePermi
 /// An entry that the view covers.
 fn entry(reader: &Reader, leaf: u64, bodies: Bodies) -> Result<v1::Entry, Status> {
     let entry = records::read_entry(&*reader.view, leaf, bodies).map_err(errors::state)?;
-    entry.ok_or_else(|| missing_leaf(leaf))
+    let mut entry = entry.ok_or_else(|| missing_leaf(leaf))?;
+    add_facts_of_map(&*reader.view, &mut entry).map_err(errors::state)?;
+    Ok(entry)
+}
+
+/// Adds the author's id and what is erased, without which a follower of a register would miss changes.
+fn add_facts_of_map(state: &dyn StateRead, entry: &mut v1::Entry) -> Result<(), StateError> {
+    let Some(signed) = &entry.entry else {
+        return Ok(());
+    };
+    let key = v1::Envelope::decode(signed.envelope.clone())
+        .unwrap_or_default()
+        .author;
+    let owner: Option<v1::AuthorKey> = map::message(state, signers::KEY_NAMESPACE, &key)?;
+    let erased = records::erased::parts(state, signed)?;
+    entry.author_id = owner.unwrap_or_default().author;
+    entry.body_erased = erased.body;
+    entry.erased_values = erased.values.into_iter().map(u32::from).collect();
+    Ok(())
 }
 
 /// The entries at the first of these leaves, as many as fit into an answer.
@@ -233,21 +254,6 @@ fn consistency(reader: &Reader, old: u64, new: u64) -> Result<v1::ConsistencyPro
     Ok(v1::ConsistencyProof {
         path: path(proof.map_err(|e| errors::unreadable(&e))?),
     })
-}
-
-/// Returns an error if the client knows a larger tree than this node's view.
-pub(super) fn check_size_reached(reader: &Reader, size: u64) -> Result<(), Status> {
-    if size <= reader.header().tree_size {
-        return Ok(());
-    }
-    let have = reader.header().tree_size;
-    let message = format!("size {size} is beyond this node's certified view of {have}");
-    Err(
-        Failure::new(Code::Unavailable, reason::SIZE_NOT_REACHED, message)
-            .with("tree_size", have.to_string())
-            .retry_in(std::time::Duration::from_secs(1))
-            .into(),
-    )
 }
 
 fn height_not_reached(height: u64, have: u64) -> Status {
@@ -369,7 +375,7 @@ impl LedgerService for LedgerApi {
     ) -> Result<Response<v1::GetCheckpointResponse>, Status> {
         let old = request.into_inner().old_size;
         let reader = Reader::newest(&self.backend)?;
-        check_size_reached(&reader, old)?;
+        reader.check_size(old)?;
         answer(move || {
             let proof = (old > 0).then(|| consistency(&reader, old, reader.header().tree_size));
             Ok(v1::GetCheckpointResponse {
@@ -422,7 +428,7 @@ impl LedgerService for LedgerApi {
         let tree_size = reader.header().tree_size;
         let page = match (query.page_token.is_empty(), query.start_leaf) {
             (true, next) => {
-                check_size_reached(&reader, next)?;
+                reader.check_size(next)?;
                 Page { tree_size, next }
             }
             (false, 0) => Page::from_token(&query.page_token, tree_size)?,
@@ -459,7 +465,7 @@ impl LedgerService for LedgerApi {
         let request = request.into_inner();
         answer(move || {
             let leaf = leaf(&core, &reader, request.key.clone().map(Key::from))?;
-            check_size_reached(&reader, request.tree_size)?;
+            reader.check_size(request.tree_size)?;
             let size = match request.tree_size {
                 0 => reader.header().tree_size,
                 size if size <= leaf => {
@@ -513,7 +519,7 @@ impl LedgerService for LedgerApi {
         };
         // An old size above a stated new one is invalid, however far this node is.
         if request.new_size == 0 || request.old_size <= new {
-            check_size_reached(&reader, new.max(request.old_size))?;
+            reader.check_size(new.max(request.old_size))?;
         }
         answer(move || {
             let proof = consistency(&reader, request.old_size, new)?;
@@ -604,14 +610,18 @@ impl LedgerService for LedgerApi {
         &self,
         request: Request<v1::GetMapProofRequest>,
     ) -> Result<Response<v1::GetMapProofResponse>, Status> {
-        let v1::GetMapProofRequest { namespace, key } = request.get_ref();
+        let v1::GetMapProofRequest {
+            namespace,
+            key,
+            min_tree_size,
+        } = request.get_ref();
         if namespace.is_empty() || namespace.len() > MAX_NAMESPACE {
             return Err(invalid("namespace", "is not one of the documented values"));
         }
         if key.len() > MAX_KEY {
             return Err(invalid("key", format!("has more than {MAX_KEY} bytes")));
         }
-        let reader = Reader::newest(&self.backend)?;
+        let reader = Reader::reaching(&self.backend, *min_tree_size).await?;
         let freshness = check_current(&self.backend, reader.view.checkpoint(), &request);
         let edition = reader.header().rules_version;
         let asked = request.get_ref().clone();

@@ -4,6 +4,7 @@
 //! contain the tree size of the first page, so a listing is not changed by new entries.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
 use cairn_ledger::data::map;
@@ -23,6 +24,8 @@ use crate::backend::{Backend, Views};
 pub const MAX_LIST_BYTES: usize = 3 << 20;
 /// The space for membership changes beside a proof, enough for about two hundred.
 pub const MAX_CHANGES_BYTES: usize = 512 << 10;
+/// How long a read waits for the log size that it needs. A busy leader makes a checkpoint every 250 ms.
+const SIZE_WAIT: Duration = Duration::from_secs(1);
 /// Tag and length of an item, or of an entry and its outcome.
 const ITEM_HEAD: usize = 8;
 
@@ -76,6 +79,52 @@ impl Reader {
         let reader = Reader::newest(backend)?;
         check_current(backend, reader.view.checkpoint(), request)?;
         Ok(reader)
+    }
+
+    /// The newest certified view, which must have at least `min_tree_size` leaves. A client that has just written is
+    /// usually only one certificate ahead, so the node waits briefly before it fails.
+    pub async fn reaching(backend: &Backend, min_tree_size: u64) -> Result<Reader, Status> {
+        let reader = Reader::newest(backend)?;
+        if reader.header().tree_size >= min_tree_size {
+            return Ok(reader);
+        }
+        // A view that is held keeps erased bodies on the disk.
+        drop(reader);
+        let mut certified = backend.certified();
+        let reached = certified.wait_for(|newest| {
+            newest
+                .as_ref()
+                .is_some_and(|newest| newest.header().tree_size >= min_tree_size)
+        });
+        let _ = tokio::time::timeout(SIZE_WAIT, reached).await;
+        let reader = Reader::newest(backend)?;
+        reader.check_size(min_tree_size)?;
+        Ok(reader)
+    }
+
+    /// Like [`Reader::current`], for a view that [reaches](Reader::reaching) `min_tree_size`.
+    pub async fn current_reaching<T>(
+        backend: &Backend,
+        request: &Request<T>,
+        min_tree_size: u64,
+    ) -> Result<Reader, Status> {
+        let reader = Reader::reaching(backend, min_tree_size).await?;
+        check_current(backend, reader.view.checkpoint(), request)?;
+        Ok(reader)
+    }
+
+    /// Returns an error if the client knows a larger tree than this view.
+    pub fn check_size(&self, size: u64) -> Result<(), Status> {
+        let have = self.header().tree_size;
+        if size <= have {
+            return Ok(());
+        }
+        let message = format!("size {size} is beyond this node's certified view of {have}");
+        let failure = Failure::new(Code::Unavailable, reason::SIZE_NOT_REACHED, message);
+        Err(failure
+            .with("tree_size", have.to_string())
+            .retry_in(Duration::from_secs(1))
+            .into())
     }
 
     /// The certified header.
@@ -196,7 +245,7 @@ impl Page {
             let message = "page_token refers to a tree larger than this node's certified view";
             return Err(
                 Failure::new(Code::Unavailable, reason::SIZE_NOT_REACHED, message)
-                    .retry_in(std::time::Duration::from_secs(1))
+                    .retry_in(Duration::from_secs(1))
                     .into(),
             );
         }

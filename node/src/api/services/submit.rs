@@ -22,6 +22,7 @@ use cairn_proto::submission::{attach_status, awaited};
 use cairn_proto::v1;
 use futures::stream::FuturesOrdered;
 use futures::{FutureExt, StreamExt};
+use prost::Message as _;
 use tokio::sync::{Mutex, Semaphore, mpsc};
 use tokio::time::{Instant, timeout_at};
 use tonic::metadata::MetadataMap;
@@ -237,11 +238,11 @@ impl Submission {
             return Ok(String::new());
         }
         let kind = entry.envelope.kind();
-        let bulk = kinds::of(kind).is_some_and(|kind| kind.bulk);
-        if let Some(known) = known.filter(|known| !(bulk && known.is_empty())) {
+        let has_dry_run = kinds::of(kind).is_none_or(|kind| kind.has_dry_run);
+        if let Some(known) = known.filter(|known| has_dry_run || !known.is_empty()) {
             return Ok(known);
         }
-        if !bulk {
+        if has_dry_run {
             // It was rejected before. The present rules and state almost always give the same reason.
             let state = Arc::new(self.core.applied_state()?);
             let dry_run = self.dry_run_on(state, entry).await?;
@@ -339,7 +340,7 @@ impl Submission {
                     }
                     let (queued, unqueued) = self.enqueue(admitted, wait_for).await;
                     for entry in queued {
-                        in_flight_bytes += entry.body().len();
+                        in_flight_bytes += entry.signed.encoded_len();
                         waiting.push_back(self.clone().outcome(entry, wait_for));
                     }
                     failed = unqueued.or(end);
@@ -352,7 +353,7 @@ impl Submission {
         }
     }
 
-    /// Waits for the outcome of a stream's entry. Also returns the size of its body, to be released.
+    /// Waits for the outcome of a stream's entry. Also returns its size, to be released.
     async fn outcome(
         self,
         entry: Admitted,
@@ -363,7 +364,7 @@ impl Submission {
         let answer = status.map(|status| v1::SubmitEntriesResponse {
             status: Some(status),
         });
-        (entry.body().len(), answer)
+        (entry.signed.encoded_len(), answer)
     }
 
     /// Admits `next`, and further entries as long as they have arrived meanwhile. A client sends faster than this node

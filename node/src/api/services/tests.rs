@@ -227,6 +227,10 @@ const BOUNDS: &[(&str, Bound)] = &[
         "ListLeavesResponse.leaf_indexes",
         Times(cairn_ledger::engine::index::PAGE),
     ),
+    (
+        "ListNamesResponse.name_hashes",
+        Times(cairn_ledger::engine::index::names::MAX_NAMES),
+    ),
     ("BatchGetEntriesResponse.entries", Bytes(LIST)),
     ("PreparedNode.institution", Bytes(200)),
     // Keys and values of 256 KiB, as much again for their lengths, and one entry.

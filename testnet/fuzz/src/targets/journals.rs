@@ -36,6 +36,7 @@ fn day() -> anyhow::Result<(Journal, Vec<u8>)> {
         nonce: [1; 16],
         not_after_ms: 99,
         body: body(0),
+        values: Vec::new(),
     };
     let entry = entry::compose(&chain_id, draft, &station, &[]);
     let settled = v1::IntakeSettled {

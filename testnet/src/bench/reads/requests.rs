@@ -128,9 +128,10 @@ impl Requests {
     fn signed(&self, rng: &Rng) -> Map<String, Value> {
         let own = |_| self.entries.len() as u64 - 1 - rng.below(self.codes.len() as u64);
         let leaves = Vec::from_iter((0..BATCH).map(own));
+        let locations = Vec::from_iter(leaves.iter().map(|leaf| (*leaf, 0)));
         let now = SystemTime::now().duration_since(UNIX_EPOCH);
         let at_ms = now.unwrap_or_default().as_millis() as u64;
-        let signed = own_values::request(&self.chain_id, &self.key, self.member, at_ms, &leaves);
+        let signed = own_values::request(&self.chain_id, &self.key, self.member, at_ms, &locations);
         let signed = signed.unwrap_or_default();
         let fields = [
             ("leaf_indexes", Value::from(leaves)),

@@ -121,7 +121,7 @@ fn member_fields(own: &v1::Member, listed: &v1::Member) -> Vec<&'static str> {
 }
 
 fn author_fields(own: &v1::Author, listed: &v1::Author) -> Vec<&'static str> {
-    differing!(Author, own, listed; name, role, seed_key, seed_key_proof; public_key)
+    differing!(Author, own, listed; name, role, seed_key, seed_key_proof; public_key, approver)
 }
 
 /// Each key of the members and authors that have a name of these cards, but are on none, and whose it is.

@@ -248,6 +248,7 @@ mod tests {
             envelope,
             body,
             signatures: Vec::new(),
+            values: Vec::new(),
         }
     }
 

@@ -86,6 +86,7 @@ pub fn undo(msg: Messages, kind: EntryKind) -> String {
         | Kind::RecognitionRevoke
         | Kind::AuthorRegister
         | Kind::NamedValue
+        | Kind::Transaction
         | Kind::MembershipChange
         | Kind::MembershipPreparation => msg.undone_by_entry(),
         Kind::Unspecified

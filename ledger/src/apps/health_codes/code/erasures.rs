@@ -5,7 +5,7 @@ use cairn_proto::v1::{self, EntryKind};
 use prost::Message as _;
 
 use crate::data::keyspace;
-use crate::data::records::{self, Bodies};
+use crate::data::records::{self, Bodies, values};
 use crate::data::state::{StateError, StateRead};
 use crate::hash::{self, Hash};
 
@@ -19,7 +19,7 @@ const PAGE: usize = 1_024;
 pub struct Erasure {
     /// The header of its block.
     pub header: v1::Header,
-    /// The keys of the records whose bodies it erased by their ids. A [`Sweep`] finds those of a kind.
+    /// The keys of the records whose bodies or values it erased by their ids. A [`Sweep`] finds those of a kind.
     pub body_keys: Vec<Vec<u8>>,
 }
 
@@ -54,10 +54,17 @@ fn accepted(state: &dyn StateRead, id: &Hash) -> Result<Option<Erasure>, StateEr
     let entry = records::signed_entry(state, outcome.leaf_index, Bodies::All)?;
     let erasure = v1::BodyErasure::decode(entry.ok_or_else(missing)?.body).map_err(corrupt)?;
     let header = records::header_at(state, outcome.height)?.ok_or_else(missing)?;
+    let recorded = |id: &Hash| records::recorded(state, id, outcome.height)?.ok_or_else(missing);
     let mut body_keys = Vec::new();
-    for erased in erasure.entry_ids.as_chunks::<32>().0 {
-        let recorded = records::recorded(state, &Hash(*erased), outcome.height)?;
-        body_keys.push(recorded.ok_or_else(missing)?.body_key);
+    for id in erasure.entry_ids.as_chunks::<32>().0 {
+        let entry = recorded(&Hash(*id))?;
+        body_keys.push(match entry.envelope.kind() {
+            EntryKind::Transaction => values::key(&entry.place, 0),
+            _ => entry.body_key(),
+        });
+    }
+    for id in ValueId::listed_in(&erasure) {
+        body_keys.push(values::key(&recorded(&id.entry_id)?.place, id.position));
     }
     Ok(Some(Erasure {
         header: v1::Header::decode(header).map_err(corrupt)?,

@@ -296,6 +296,7 @@ impl Replay<'_, '_, '_> {
             body: &entry.body,
             author: entry.author.clone(),
             approvals: entry.approvals.clone(),
+            values: &[],
         };
         split_outcome((row.rule)(&mut self.ctx, &signed))
     }

@@ -187,6 +187,7 @@ mod tests {
                 envelope: canonical::encode(&envelope),
                 body: canonical::encode(&body),
                 signatures: Vec::new(),
+                values: Vec::new(),
             }),
             ..Default::default()
         };

@@ -4,14 +4,15 @@
 //! whether a code has expired. For such a program the facts are the node's claim.
 
 use bytes::Bytes;
-use cairn_json::{code, kv, proof};
+use cairn_json::{code, proof};
+use cairn_ledger::apps::kv::recorded::is_register_write;
 use cairn_ledger::apps::lottery::check::check_applicant;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::data::map;
 use cairn_ledger::data::records::{self, Bodies};
 use cairn_ledger::runtime::signers;
-use cairn_ledger::verify::facts::CodeFacts;
+use cairn_ledger::verify::facts::{CodeFacts, ValueStatus};
 use cairn_ledger::verify::{self, VerifiedValue};
 use cairn_proto::v1;
 use prost::Message as _;
@@ -88,11 +89,15 @@ impl<'a> Facts<'a> {
 
     fn receipt(&self, receipt: &v1::Receipt) -> Value {
         let envelope = v1::Envelope::decode(receipt.envelope.clone()).unwrap_or_default();
-        if envelope.kind() != v1::EntryKind::NamedValue {
+        if !is_register_write(envelope.kind()) {
             return Value::Null;
         }
-        let body = public_body(self.backend, receipt).unwrap_or_default();
-        json!({ kv::KEY: named_values::recorded(&body) })
+        let entry = v1::SignedEntry {
+            envelope: receipt.envelope.clone(),
+            body: public_body(self.backend, receipt).unwrap_or_default(),
+            ..v1::SignedEntry::default()
+        };
+        named_values::facts(&entry, Some(ValueStatus::MayBeReplaced))
     }
 
     /// The checkpoint of an answer. It is nearly always that of the view, whose signatures were verified.

@@ -126,6 +126,7 @@ service! {
 service! {
     IndexService {}
     list_leaves: ListLeavesRequest => v1::ListLeavesResponse,
+    list_names: ListNamesRequest => v1::ListNamesResponse,
     batch_get_entries: BatchGetEntriesRequest => v1::BatchGetEntriesResponse,
 }
 

@@ -34,6 +34,19 @@ impl Backend {
             .unwrap())
     }
 
+    pub fn list_names(&self, request: v1::ListNamesRequest) -> Answer<v1::ListNamesResponse> {
+        self.reached(request.tree_size)?;
+        let index = Index {
+            records: &MemoryState::default(),
+            indexed: 0,
+            state: &self.ledger.state,
+        };
+        let (chain_id, key) = (&self.ledger.chain.id, key(self.member));
+        Ok(index
+            .list_names(&request, request.tree_size, chain_id, &key)
+            .unwrap())
+    }
+
     pub fn batch_get_entries(
         &self,
         request: v1::BatchGetEntriesRequest,

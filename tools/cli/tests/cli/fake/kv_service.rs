@@ -65,7 +65,10 @@ impl Backend {
     ) -> Answer<v1::BatchGetValuesResponse> {
         // Like a node whose values are long.
         let name_hashes = request.name_hashes.into_iter().take(300).collect();
-        let states = self.batch_get_versions(v1::BatchGetVersionsRequest { name_hashes })?;
+        let states = self.batch_get_versions(v1::BatchGetVersionsRequest {
+            name_hashes,
+            min_tree_size: 0,
+        })?;
         Ok(self
             .with_source(|source| source.values(states.proofs))
             .unwrap())

@@ -141,6 +141,7 @@ impl Ledger {
             nonce,
             not_after_ms: self.now + LIFETIME_MS,
             body: canonical::encode(body),
+            values: Vec::new(),
         }
     }
 

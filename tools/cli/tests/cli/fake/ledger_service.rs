@@ -285,7 +285,7 @@ impl Backend {
         &self,
         request: v1::GetMapProofRequest,
     ) -> Answer<v1::GetMapProofResponse> {
-        let v1::GetMapProofRequest { namespace, key } = request;
+        let v1::GetMapProofRequest { namespace, key, .. } = request;
         Ok(v1::GetMapProofResponse {
             receipt: Some(self.ledger.map_receipt(&namespace, &key)),
         })

@@ -217,15 +217,10 @@ fn an_author_reads_its_own_values_into_private_files_and_nobody_else_does() {
 
     live.node
         .hook(|backend, request: v1::BatchGetOwnBodiesRequest| {
-            let leaf_indexes = [0];
+            let locations = [(0, 0)];
             let (chain_id, member) = (backend.ledger.chain.id, request.member);
-            let older = own_values::request(
-                &chain_id,
-                &super::key(HEALTH),
-                member,
-                now_ms(),
-                &leaf_indexes,
-            );
+            let older =
+                own_values::request(&chain_id, &super::key(HEALTH), member, now_ms(), &locations);
             backend.batch_get_own_bodies(older.unwrap())
         });
     fails(

@@ -1,8 +1,11 @@
-//! Rules of erasure: an order on the ledger erases the restricted bodies of other entries.
+//! Rules of erasure: an order on the ledger erases the restricted bodies of other entries, or restricted values of
+//! transactions.
 //!
 //! Envelope, signatures, leaf and outcome of an erased entry stay, and all proofs remain valid.
 //! A body counts as erased from the block of the order on (`records::erased`), and every node removes it
 //! from its files later (`code::erasures`). Copies elsewhere are not affected.
+
+use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use cairn_proto::v1::{self, EntryKind, RejectReason};
@@ -11,7 +14,8 @@ use super::mandates::signed_by_granters;
 use super::{RuleError, require, require_field, require_with, text_field};
 use crate::apps::health_codes::code::{ERASED_NAMESPACE, ORDER_NAMESPACE};
 use crate::data::header;
-use crate::data::records::{self, erased};
+use crate::data::records::erased::{self, Position, ValueId};
+use crate::data::records::{self, values};
 use crate::data::state::StateError;
 use crate::encoding::canonical;
 use crate::hash::Hash;
@@ -19,7 +23,7 @@ use crate::runtime::allowance;
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rule::AuthenticatedEntry;
 
-/// The most entries of one erasure: each is looked up within the block.
+/// The most entries and values of one erasure: each is looked up within the block.
 pub(crate) const MAX_ERASED: usize = 1_024;
 
 pub(super) fn erase(
@@ -38,8 +42,12 @@ pub(super) fn erase(
 fn erase_kind(ctx: &mut Ctx<'_, '_>, given: &v1::BodyErasure) -> Result<(), RuleError> {
     let (kind, through_height) = (given.kind(), given.through_height);
     require_field(
-        given.entry_ids.is_empty() && given.kind != 0 && through_height > 0 && given.before_ms > 0,
-        "kind, through_height, before_ms: all three, and no entry_ids",
+        given.entry_ids.is_empty()
+            && given.values.is_empty()
+            && given.kind != 0
+            && through_height > 0
+            && given.before_ms > 0,
+        "kind, through_height, before_ms: all three, and neither entry_ids nor values",
     )?;
     text_field("legal_basis", &given.legal_basis)?;
     require(ctx.is_erasable(kind), RejectReason::ErasureNotAllowed)?;
@@ -77,32 +85,104 @@ fn erase_kind(ctx: &mut Ctx<'_, '_>, given: &v1::BodyErasure) -> Result<(), Rule
     Ok(())
 }
 
+/// The records that an erasure empties, by their keys in the map's namespace of erasures.
+type Targets = BTreeMap<Vec<u8>, Vec<u8>>;
+
 fn erase_entries(ctx: &mut Ctx<'_, '_>, given: &v1::BodyErasure) -> Result<(), RuleError> {
     let (ids, rest) = given.entry_ids.as_chunks::<32>();
+    let value_ids = Vec::from_iter(ValueId::listed_in(given));
+    let count = ids.len() + value_ids.len();
     require_field(
-        rest.is_empty() && (1..=MAX_ERASED).contains(&ids.len()) && ids.is_sorted_by(|a, b| a < b),
-        format_args!("entry_ids: 1 to {MAX_ERASED} of 32 bytes each, ascending"),
+        given.values.len() % ValueId::LEN == 0 && value_ids.is_sorted_by(|a, b| a < b),
+        "values: 34 bytes each, ascending",
+    )?;
+    require_field(
+        rest.is_empty() && (1..=MAX_ERASED).contains(&count) && ids.is_sorted_by(|a, b| a < b),
+        format_args!(
+            "entry_ids: 32 bytes each, ascending; together with the values, 1 to {MAX_ERASED}"
+        ),
     )?;
     text_field("legal_basis", &given.legal_basis)?;
-    ctx.charge_work(allowance::RECORD * ids.len() as u64)?;
-    let mut body_keys = Vec::with_capacity(ids.len());
+    ctx.charge_work(allowance::RECORD * count as u64)?;
+    let mut targets = Targets::new();
     for id in ids {
-        let found = records::recorded(ctx.state, &Hash(*id), ctx.height)?;
-        let found = found.ok_or(RejectReason::ErasureUnknown)?;
-        let taken = found.is_erased(&Hash(*id), &|namespace, raw| ctx.map_get(namespace, raw))?;
-        require(!taken, RejectReason::ErasureTwice)?;
-        may_erase(ctx, &found)?;
-        body_keys.push(found.body_key);
+        add_entry(ctx, &Hash(*id), &mut targets)?;
+    }
+    for of_one_entry in value_ids.chunk_by(|a, b| a.entry_id == b.entry_id) {
+        let found = recorded(ctx, &of_one_entry[0].entry_id)?;
+        require_with(
+            found.envelope.kind() == EntryKind::Transaction,
+            RejectReason::ErasureNotAllowed,
+            "values: only a transaction has values; list other entries in entry_ids",
+        )?;
+        let writes = values::writes_at(ctx.state, &found.place)?;
+        for id in of_one_entry {
+            add_value(ctx, &found, &writes, *id, &mut targets)?;
+        }
     }
 
     let state = canonical::encode(&v1::ErasedState {
         leaf_index: ctx.leaf_index,
     });
-    for (id, body_key) in ids.iter().zip(body_keys) {
-        ctx.map_put(ERASED_NAMESPACE, id, state.clone());
-        ctx.state.put(body_key, Bytes::new());
+    for (map_key, record_key) in targets {
+        ctx.map_put(ERASED_NAMESPACE, &map_key, state.clone());
+        ctx.state.put(record_key, Bytes::new());
     }
     Ok(())
+}
+
+fn recorded(ctx: &Ctx<'_, '_>, id: &Hash) -> Result<records::Recorded, RuleError> {
+    let found = records::recorded(ctx.state, id, ctx.height)?;
+    Ok(found.ok_or(RejectReason::ErasureUnknown)?)
+}
+
+/// Adds the body of an entry, or the only value of a transaction. Whoever gives the id of a larger transaction means
+/// one version, and must not erase the others.
+fn add_entry(ctx: &Ctx<'_, '_>, id: &Hash, targets: &mut Targets) -> Result<(), RuleError> {
+    let found = recorded(ctx, id)?;
+    if found.envelope.kind() == EntryKind::Transaction {
+        let writes = values::writes_at(ctx.state, &found.place)?;
+        require_with(
+            writes.len() == 1,
+            RejectReason::ErasureNotAllowed,
+            format_args!(
+                "entry_ids: {id} is a transaction with several writes; list the ones to erase in values"
+            ),
+        )?;
+        let id = ValueId {
+            entry_id: *id,
+            position: 0,
+        };
+        return add_value(ctx, &found, &writes, id, targets);
+    }
+    let is_erased = found.is_erased(id, &|namespace, raw| ctx.map_get(namespace, raw))?;
+    require(!is_erased, RejectReason::ErasureTwice)?;
+    may_erase(ctx, &found)?;
+    targets.insert(id.0.to_vec(), found.body_key());
+    Ok(())
+}
+
+fn add_value(
+    ctx: &Ctx<'_, '_>,
+    transaction: &records::Recorded,
+    writes: &[v1::Write],
+    id: ValueId,
+    targets: &mut Targets,
+) -> Result<(), RuleError> {
+    let write = writes
+        .get(usize::from(id.position))
+        .ok_or(RejectReason::ErasureUnknown)?;
+    require(write.restricted, RejectReason::ErasureNotAllowed)?;
+    let recorded_at = Position::Height(transaction.height);
+    let erased = erased::value_erased_by(id, recorded_at, &|namespace, raw| {
+        ctx.map_get(namespace, raw)
+    })?;
+    let record_key = values::key(&transaction.place, id.position);
+    let is_repeated = targets.insert(id.to_bytes().to_vec(), record_key).is_some();
+    Ok(require(
+        erased.is_none() && !is_repeated,
+        RejectReason::ErasureTwice,
+    )?)
 }
 
 /// Whether the body of `found` is not needed any more and was restricted.

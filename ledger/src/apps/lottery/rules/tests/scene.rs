@@ -303,6 +303,7 @@ pub(super) fn entry(
             envelope: bytes,
             signatures,
             body,
+            values: Vec::new(),
         },
     }
 }

@@ -1,0 +1,175 @@
+//! The format of a transaction: a public list of writes, its Merkle tree, and the values beside the body.
+//!
+//! The envelope's subject is the root of the tree, and each write has the hash of its value. So the author's one
+//! signature covers each value through a short path, and a value can be withheld or erased without its neighbours.
+//!
+//! Every check of this module is part of admission, so a recorded transaction has passed it, even a rejected one.
+//! The rule that reads the values is in `apps::kv`.
+
+use bytes::Bytes;
+use cairn_proto::v1::{self, EntryKind, Visibility};
+
+use crate::data::log::TreeHash;
+use crate::encoding::canonical;
+use crate::hash::{self, Hash};
+
+/// The most writes of one transaction.
+pub const MAX_WRITES: usize = 1_000;
+/// The hash function of the tree.
+pub(crate) const TREE: TreeHash = TreeHash::Blake3;
+/// The number of the field `values` in `SignedEntry`.
+pub(crate) const VALUES_FIELD: u32 = 4;
+/// The number of the field `writes` in `Transaction`.
+const WRITES_FIELD: u32 = 2;
+
+/// Why an entry's writes or values are invalid.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum TransactionError {
+    /// The body cannot be decoded.
+    #[error("the body is not a canonical Transaction")]
+    NotCanonical,
+    /// There are no writes, or too many.
+    #[error("a transaction has 1 to {MAX_WRITES} writes")]
+    Count,
+    /// A write lacks a field.
+    #[error("write {0} needs a name_hash and a commitment of 32 bytes each, and a version")]
+    Write(usize),
+    /// The writes are not sorted, or a name occurs twice.
+    #[error("the writes must be sorted by name_hash, and each name may occur only once")]
+    Order,
+    /// The root is not that of the writes.
+    #[error("the body's root and the envelope's subject must be the Merkle root of the writes")]
+    Root,
+    /// The envelope's visibility contradicts the writes.
+    #[error("the envelope must be restricted exactly if one of the writes is")]
+    Visibility,
+    /// There are more or fewer values than writes.
+    #[error("a transaction has one value for each write, and other entries have no values")]
+    ValueCount,
+    /// A value is missing, or has another hash than its write's commitment.
+    #[error("value {0} is not the one that its write commits to")]
+    Value(usize),
+}
+
+/// Decodes the writes in the body of a transaction.
+pub fn writes(body: &Bytes) -> Result<Vec<v1::Write>, TransactionError> {
+    decode(body).map(|transaction| transaction.writes)
+}
+
+/// Writes are counted before any is decoded, because two bytes can encode one that needs eighty bytes of memory.
+fn decode(body: &Bytes) -> Result<v1::Transaction, TransactionError> {
+    let count = canonical::elements(body, WRITES_FIELD)
+        .take(MAX_WRITES + 1)
+        .count();
+    if !(1..=MAX_WRITES).contains(&count) {
+        return Err(TransactionError::Count);
+    }
+    canonical::decode_shared(body).map_err(|_| TransactionError::NotCanonical)
+}
+
+/// Decodes only the write at `position`.
+pub(crate) fn write_at(body: &Bytes, position: u16) -> Option<v1::Write> {
+    let write = canonical::elements(body, WRITES_FIELD).nth(position.into())?;
+    canonical::decode_shared(&write).ok()
+}
+
+/// The hash of a write's leaf: name hash (32) ‖ version (8, big-endian) ‖ commitment (32) ‖ restricted (1).
+pub(crate) fn leaf_hash(write: &v1::Write) -> Hash {
+    let version = write.version.to_be_bytes();
+    let restricted = [u8::from(write.restricted)];
+    TREE.leaf(
+        &[
+            &write.name_hash[..],
+            &version,
+            &write.commitment,
+            &restricted,
+        ]
+        .concat(),
+    )
+}
+
+/// The root of the tree of these writes.
+pub fn root(writes: &[v1::Write]) -> Hash {
+    TREE.root_of(&Vec::from_iter(writes.iter().map(leaf_hash)))
+}
+
+/// The visibility of the envelope. One restricted value restricts it, so that drafts and files stay private.
+pub fn visibility(writes: &[v1::Write]) -> Visibility {
+    if writes.iter().any(|write| write.restricted) {
+        Visibility::Restricted
+    } else {
+        Visibility::Public
+    }
+}
+
+/// Checks the writes and values of a complete entry, of any kind. `body` must be the envelope's.
+pub fn check(
+    envelope: &v1::Envelope,
+    body: &Bytes,
+    values: &[Bytes],
+) -> Result<(), TransactionError> {
+    if envelope.kind() != EntryKind::Transaction {
+        return check_no_values(values);
+    }
+    let v1::Transaction {
+        root: stated_root,
+        writes,
+    } = decode(body)?;
+    let is_incomplete = |write: &v1::Write| {
+        write.name_hash.len() != 32 || write.commitment.len() != 32 || write.version == 0
+    };
+    if let Some(position) = writes.iter().position(is_incomplete) {
+        return Err(TransactionError::Write(position));
+    }
+    if !writes.is_sorted_by(|a, b| a.name_hash < b.name_hash) {
+        return Err(TransactionError::Order);
+    }
+    if stated_root != root(&writes).0[..] || stated_root != envelope.subject {
+        return Err(TransactionError::Root);
+    }
+    if envelope.visibility() != visibility(&writes) {
+        return Err(TransactionError::Visibility);
+    }
+    check_values(&writes, values, |_| false)
+}
+
+/// Checks the values of a recorded entry, of any kind, as a node has sent it. `body` must be the envelope's, or empty.
+/// A transaction that comes with its body must have all of its public values.
+pub fn check_served(
+    envelope: &v1::Envelope,
+    body: &Bytes,
+    values: &[Bytes],
+) -> Result<(), TransactionError> {
+    if envelope.kind() != EntryKind::Transaction || body.is_empty() {
+        return check_no_values(values);
+    }
+    check_values(&writes(body)?, values, |write| write.restricted)
+}
+
+fn check_no_values(values: &[Bytes]) -> Result<(), TransactionError> {
+    values
+        .is_empty()
+        .then_some(())
+        .ok_or(TransactionError::ValueCount)
+}
+
+fn check_values(
+    writes: &[v1::Write],
+    values: &[Bytes],
+    may_be_missing: impl Fn(&v1::Write) -> bool,
+) -> Result<(), TransactionError> {
+    if values.len() != writes.len() {
+        return Err(TransactionError::ValueCount);
+    }
+    for (position, (write, value)) in writes.iter().zip(values).enumerate() {
+        let is_valid = if value.is_empty() {
+            may_be_missing(write)
+        } else {
+            write.commitment == hash::plain(value).0[..]
+        };
+        if !is_valid {
+            return Err(TransactionError::Value(position));
+        }
+    }
+    Ok(())
+}
