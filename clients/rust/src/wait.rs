@@ -1,8 +1,8 @@
-//! Waits for a time by this machine's clock, and for the certificate of what is recorded.
+//! Waits for a time by this machine's clock, for a recent response, and for the certificate of what is recorded.
 
 use std::time::Duration;
 
-use crate::cause_key::NOT_CERTIFIED;
+use crate::cause_key::{NOT_CERTIFIED, OLD_ANSWER};
 use crate::failure::Failure;
 use crate::nodes::Backoff;
 use crate::progress::Progress;
@@ -23,6 +23,23 @@ pub async fn until(at_ms: u64, what: &'static str, progress: &dyn Progress) {
     while !left().is_zero() {
         tokio::time::sleep(left().min(Duration::from_secs(1))).await;
         progress.at(total - left().as_secs().min(total), total);
+    }
+}
+
+/// Repeats `read` while its response is stale, until the session's timeout.
+///
+/// This is for the first read after [`until`]. Nobody may be there to start the step again, so it waits for a
+/// certificate as long as it would wait for a node.
+pub async fn recent<T, F>(session: &Session, read: impl Fn() -> F) -> Result<T, Failure>
+where
+    F: Future<Output = Result<T, Failure>>,
+{
+    let mut backoff = Backoff::new(session.timeout());
+    loop {
+        match read().await {
+            Err(failure) if failure.cause_key() == OLD_ANSWER && backoff.pause().await => {}
+            result => return result,
+        }
     }
 }
 

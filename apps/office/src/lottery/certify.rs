@@ -16,8 +16,8 @@ use cairn_proto::v1::{self, EntryKind, LotteryStage};
 
 use super::step::{Cited, Recorded, Step};
 
-/// Waits until the period for objections against the published result has ended. The progress
-/// counts seconds.
+/// Waits until the period for objections against the published result has ended, and then for a recent
+/// certificate. The progress counts seconds.
 pub async fn wait_for_objections(
     session: &Session,
     lottery_id: &Hash,
@@ -28,6 +28,7 @@ pub async fn wait_for_objections(
     if let Some(until_ms) = objections_until(&lottery.state) {
         let at_ms = until_ms + wait::CLOCK_MARGIN_MS;
         wait::until(at_ms, "seconds for objections", progress).await;
+        wait::recent(session, || Proven::read(session, lottery_id)).await?;
     }
     Ok(())
 }

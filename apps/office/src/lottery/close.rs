@@ -85,7 +85,7 @@ pub(super) async fn prove(
     loop {
         let at_ms = close_ms + wait::CLOCK_MARGIN_MS;
         wait::until(at_ms, "seconds to the close", progress).await;
-        let lottery = Proven::read(session, &id).await?;
+        let lottery = wait::recent(session, || Proven::read(session, &id)).await?;
         if let Some(what) = why_superseded(&before.state, &lottery.state) {
             return Err(Failure::failed(format!(
                 "lottery {id}: {what}; see: cairn lottery show {id}"

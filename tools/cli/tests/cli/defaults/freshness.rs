@@ -1,5 +1,6 @@
 //! A statement about the present needs a recent certificate. `slow::outputs::behind` tries every reading command.
 
+use std::ops::Range;
 use std::path::Path;
 use std::process::Output;
 
@@ -19,6 +20,7 @@ use crate::fake::{Ledger, Node};
 use crate::monitor::stories::document;
 use crate::scene::codes::{DAY, code, issue};
 use crate::scene::live::Live;
+use crate::scene::lottery::Lottery;
 
 /// A licence, a health code and a document, under a certificate from `offset_ms` after now.
 fn ledger(offset_ms: i64) -> Ledger {
@@ -185,4 +187,60 @@ fn the_rust_library_has_the_same_default() {
         let proven = kv::get(&session, &author, "licence").await.unwrap();
         assert_eq!(proven.name.versions.len(), 1);
     });
+}
+
+/// A node that gives a stale response to these reads of the lottery's state, counted from 0.
+fn with_outage(lottery: &Lottery, stale_reads: Range<u32>) -> Live {
+    let live = Live::of(lottery.ledger.clone());
+    let id = lottery.id.to_bytes();
+    let mut reads = 0;
+    live.node
+        .hook(move |backend, request: v1::GetMapProofRequest| {
+            let ledger = &mut backend.ledger;
+            if stale_reads.contains(&reads) {
+                *ledger = ledger.cosigned(&MEMBERS, ledger.certified_ms());
+            } else {
+                ledger.renew();
+            }
+            reads += u32::from(request.key == id);
+            backend.get_map_proof(request)
+        });
+    live
+}
+
+#[test]
+fn a_step_that_has_waited_for_a_period_outlasts_a_short_outage() {
+    let created_ms = now_ms() - 600_000;
+    let ledger = Ledger::of(chain("test", cairn_ledger::chain::NEWEST_RULES, created_ms));
+    let mut closed = Lottery::with_beacon(ledger.clone()).contributed();
+    closed.close();
+    closed.ledger.block(Vec::new());
+    let mut published = Lottery::open(ledger).contributed();
+    published.publish_all();
+    published.ledger.now += 2_000;
+    published.ledger.block(Vec::new());
+
+    let close = "close --author-key KEY";
+    let certify = "certify --wait --document deed --notary-key KEY";
+    for (lottery, step, reads_before_wait) in [(&closed, close, 1), (&published, certify, 2)] {
+        let take_step = |live: &Live, timeout: u32| {
+            live.write("deed", "a deed");
+            let step = step.replace("KEY", &live.key("notary"));
+            let id = lottery.id;
+            run(
+                live,
+                &format!("lottery {step} {id} --timeout {timeout} -o json"),
+            )
+        };
+        let short = with_outage(lottery, reads_before_wait..reads_before_wait + 3);
+        let output = take_step(&short, 60);
+        assert!(output.status.success(), "{step}: {output:?}");
+
+        let lasting = with_outage(lottery, reads_before_wait..u32::MAX);
+        let output = take_step(&lasting, 2);
+        let stderr = String::from_utf8_lossy(&output.stderr);
+        assert_eq!(output.status.code(), Some(1), "{step}: {stderr}");
+        assert!(stderr.contains(r#""cause":"OLD_ANSWER""#), "{stderr}");
+        assert!(lasting.node.submitted().is_empty());
+    }
 }
