@@ -25,7 +25,9 @@ export function housingDraw(world) {
       const [before, began] = [tally.actions, Date.now()];
       await step(draw).catch(async (error) => {
         for (const office of offices) await shot(office.page, `failed-${office.name}`, true);
-        throw new Error(`in the step ${step.name}: ${error.message}\n${[...tally.unusable].join("\n")}`);
+        // One office often waits in vain because a step has failed at another.
+        const errors = await Promise.all(offices.map(async ({ name, page }) => `${name} shows the errors: ${await page.locator(".notice.no, .notice.unknown").allTextContents()}`));
+        throw new Error([`in the step ${step.name}: ${error.message}`, ...errors, ...tally.unusable].join("\n"));
       });
       t.diagnostic(`${step.name}: ${tally.actions - before} actions, ${Date.now() - began} ms`);
     }

@@ -29,9 +29,9 @@ export function mistakesAndMasks(world) {
     });
 
   /** The second and third step of the rules, for a draw without a beacon. Periods are in the form's units: days, but minutes for contributions. */
-  async function periodsAndOffices(organiser, periods) {
+  async function periodsAndOffices(organiser, fields) {
     await organiser.press("继续");
-    for (const [label, days] of Object.entries(periods)) await organiser.type(new RegExp(`^${label}`), days);
+    for (const [label, value] of Object.entries(fields)) await organiser.type(new RegExp(`^${label}`), value);
     await organiser.press("继续");
     for (const other of ["市商务局", "市民政局"]) await organiser.tick(new RegExp(`^\\s*${other}$`));
     await organiser.page.getByLabel(/^随机数来源/).selectOption("");
@@ -49,11 +49,14 @@ export function mistakesAndMasks(world) {
     return path;
   }
 
+  /** From the registrar's checked list to its lock, which the notary signs without a comparison. */
   async function register({ notary, registrar }, people) {
     await registrar.press("生成并发送");
     await notary.press("处理并发回");
     await registrar.press(`登记 ${people}`);
     await registrar.press("起草锁定");
+    await notary.sees(`您将签名：锁定名单，共 ${people}`);
+    await notary.tick("我没有核对名单，仍要签名");
     await notary.signs(`锁定名单，共 ${people}`);
   }
 
@@ -214,7 +217,7 @@ export function mistakesAndMasks(world) {
     await organiser.type("名称", title);
     await organiser.type(/^组别 1$/, "全部");
     await organiser.type("组别 1 的名额", 3);
-    await periodsAndOffices(organiser, { 公示期: 0, 异议期: 0, 领取期限: 2 });
+    await periodsAndOffices(organiser, { 咨询方式: "到港湾街药店领取", 公示期: 0, 异议期: 0, 领取期限: 2 });
     await organiser.confirms(/没有公示期.*领取期限2 天/s);
     const path = await open(clerks, title);
     const id = path.split("/").pop();

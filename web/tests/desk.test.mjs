@@ -107,12 +107,13 @@ async function exchangeTags() {
   await registrar.receive(await saveFolded(notary, "保存文件"));
 }
 
-/** The registrar drafts the lock of the list, and the notary signs it in its inbox. */
+/** The registrar drafts the lock of the list, and the notary signs it in its inbox without a comparison. */
 async function lock(people, button = "起草锁定") {
   const { notary, registrar } = world;
   await registrar.press(button);
   await notary.openDraft();
   await notary.page.getByRole("heading", { name: `您将签名：锁定名单，共 ${people} 人` }).waitFor();
+  await notary.page.getByLabel("我没有核对名单，仍要签名").check();
   await notary.press("签名并提交");
 }
 
