@@ -51,7 +51,47 @@ fn sample(newest: u64) -> BTreeSet<u64> {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
+    use std::sync::Arc;
+
+    use cairn_ledger::data::keyspace;
+    use cairn_proto::v1;
+    use cairn_storage::SimDisk;
+    use prost::Message as _;
+
     use super::*;
+
+    /// A state that has only these blocks.
+    fn state_with(heights: impl Iterator<Item = u64>) -> StateStore {
+        let state = StateStore::new_unchecked(Arc::new(SimDisk::new()));
+        for height in heights {
+            let header = v1::Header {
+                height,
+                timestamp_ms: 1,
+                ..Default::default()
+            };
+            let header = header.encode_to_vec();
+            // The height and the time of the last checkpoint come first.
+            let tip = [&[0; 16][..], &header].concat();
+            let block = v1::Block {
+                header: header.into(),
+                ..Default::default()
+            };
+            let block_key = keyspace::key(keyspace::BLOCK, &[&height.to_be_bytes()]);
+            let writes = vec![
+                (block_key, block.encode_to_vec().into()),
+                (keyspace::key(keyspace::TIP, &[]), tip.into()),
+            ];
+            state.commit_block(&writes, &[]).unwrap();
+        }
+        state
+    }
+
+    #[test]
+    fn a_state_that_lacks_blocks_in_the_middle_is_damaged() {
+        check(&state_with(0..=20)).unwrap();
+        let error = check(&state_with((0..7).chain(12..=20))).unwrap_err();
+        assert!(error.to_string().contains("block 7 of 20"), "{error}");
+    }
 
     #[test]
     fn a_short_ledger_is_looked_at_in_full_and_a_long_one_in_bounded_time() {

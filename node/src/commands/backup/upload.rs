@@ -178,8 +178,86 @@ async fn hash_of(path: PathBuf) -> anyhow::Result<String> {
 }
 
 #[cfg(test)]
+#[allow(clippy::unwrap_used)]
 mod tests {
+    use cairn_ledger::hash::Hash;
+    use cairn_storage::rocks::{TableHash, Version};
+    use cairn_storage::{Batch, Disk as _, Durability, Memory, Purpose, RocksDisk};
+
+    use super::super::put_back::record_hashes;
     use super::*;
+
+    const CHAIN: Hash = Hash([7; 32]);
+
+    /// Makes a state of one table in `root`, without a file of hashes. Returns the state, and a link to the table in
+    /// a folder of its own, as a backup stages it.
+    fn staged_table(root: &Path) -> (Version, PathBuf) {
+        fs::write(root.join("current"), "0\n").unwrap();
+        let version = Version::current(root).unwrap();
+        let disk = RocksDisk::open(&version.path(), Purpose::Ledger, &Memory::new()).unwrap();
+        let mut batch = Batch::with_capacity(1);
+        batch.put(&b"key"[..], &b"value"[..]);
+        disk.write(&batch, Durability::Synced).unwrap();
+        disk.flush().unwrap();
+        let files = fs::read_dir(version.path()).unwrap();
+        let mut files = files.map(|file| file.unwrap().path());
+        let table = files.find(|file| file.extension() == Some("sst".as_ref()));
+        let table = table.unwrap();
+        let staged = root.join("staged");
+        fs::create_dir(&staged).unwrap();
+        let link = staged.join(table.file_name().unwrap());
+        fs::hard_link(table, &link).unwrap();
+        (version, link)
+    }
+
+    /// Stores a backup of `table` in `root` as release 0.1.1 did, which copied a table without checking it.
+    async fn backup_of_0_1_1(root: &Path, table: &Path) -> Store {
+        let member = root.join(format!("cairn-{CHAIN}/member-1"));
+        let store = Store::open(root.to_str().unwrap(), &CHAIN, Some(1)).await;
+        let TableHash { bytes, hash } = TableHash::of(table).unwrap();
+        let name = table.file_name().unwrap().to_str().unwrap();
+        let modified = fs::metadata(table).unwrap().modified().unwrap();
+        let modified_ns = modified.duration_since(UNIX_EPOCH).unwrap().as_nanos();
+        let manifest = format!(
+            r#"{{"format": 1, "chain_id": "{CHAIN}", "member": 1, "height": 32, "made_ms": 1798513631714,
+                "certificate": "",
+                "files": [{{"name": "{name}", "bytes": {bytes}, "modified_ns": {modified_ns}, "hash": "{hash}"}}]}}"#
+        );
+        for folder in ["backups", "files"] {
+            fs::create_dir_all(member.join(folder)).unwrap();
+        }
+        fs::write(member.join("backups/00000000000000000032.json"), manifest).unwrap();
+        fs::copy(table, member.join("files").join(hash)).unwrap();
+        store.unwrap()
+    }
+
+    #[tokio::test]
+    async fn a_table_that_an_earlier_release_has_stored_gets_its_hash_so_that_it_can_be_put_back() {
+        let root = tempfile::tempdir().unwrap();
+        let (version, table) = staged_table(root.path());
+        let staged = table.parent().unwrap();
+        let mut store = backup_of_0_1_1(root.path(), &table).await;
+        let files = upload(&mut store, 1, staged, &BTreeSet::new()).await;
+        let files = files.unwrap();
+        assert!(files.copied.is_empty());
+        record_hashes(&version, staged, &files).unwrap();
+        let recorded = Vec::from_iter(version.hashes().into_values());
+        assert_eq!(recorded, [TableHash::of(&table).unwrap()]);
+    }
+
+    #[tokio::test]
+    async fn a_table_that_an_earlier_release_has_stored_with_its_damage_makes_no_backup() {
+        let root = tempfile::tempdir().unwrap();
+        let (_, table) = staged_table(root.path());
+        let mut content = fs::read(&table).unwrap();
+        content[4] ^= 1;
+        fs::write(&table, content).unwrap();
+        let staged = table.parent().unwrap();
+        let mut store = backup_of_0_1_1(root.path(), &table).await;
+        let files = upload(&mut store, 1, staged, &BTreeSet::new()).await;
+        let error = format!("{:#}", files.map(drop).unwrap_err());
+        assert!(error.contains("state is damaged"), "{error}");
+    }
 
     #[test]
     fn a_file_that_was_found_damaged_is_read_beyond_the_budget() {

@@ -63,3 +63,26 @@ fn a_key_that_others_can_read_is_rejected_with_the_fix() {
     ];
     assert!(fails(&args, 1).contains("chmod 0600"));
 }
+
+/// The second release of 0.1.0 took the byte order mark of a passphrase file as part of the passphrase.
+#[test]
+fn a_key_that_was_locked_with_a_byte_order_mark_opens_with_the_same_file() {
+    let public = "ac02b9ffdd60e9475795481cb35f4e2fa1bc83179e993882f422230afc6a2db1";
+    let stored = format!(
+        "cairn-author-key-v2 {public} 9f034aa53c5d1ef00e4ffe955a1a5f94 \
+         1935c9613e46943c7e3ea2b7868f9ff2e33813de1c3c47427aeb7b04b8b9673d779c9a0d69783a79ee62db514cb20625\n"
+    );
+    let folder = tempfile::tempdir().unwrap();
+    let write = |name: &str, content: &str| {
+        let file = folder.path().join(name);
+        fs::write(&file, content).unwrap();
+        fs::set_permissions(&file, Permissions::from_mode(0o600)).unwrap();
+        file.to_str().unwrap().to_owned()
+    };
+    let key = write("author.key", &stored);
+    let right = write("right", "\u{feff}湖滨 2026\r\n");
+    let wrong = write("wrong", "\u{feff}湖滨 2027\r\n");
+    let shown = json(&["key", "show", &key, "--passphrase-file", &right]);
+    assert_eq!(shown["public_key"], public);
+    fails(&["key", "show", &key, "--passphrase-file", &wrong], 1);
+}

@@ -190,3 +190,49 @@ impl NewStatus {
         }
     }
 }
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use super::super::{LIST, Task};
+    use super::*;
+    use crate::store::folder;
+
+    #[test]
+    fn a_follow_up_that_0_1_3_has_drafted_orders_only_its_own_lines() {
+        let stored = r#"{"id":"00000000000000a1","region":"lakeside","at_ms":1798913346864,"has_list":true,
+            "reading":"","issue":null,"renew_until_ms":null,
+            "order":{"status":2,"reason":"contact","legal_basis":"Act 7","lapses_days":null,
+                "evidence":"af1349b9f5f9a1a6a0404dea36dcc9499bcb25c9adc112b7cc9a93cae41f3262",
+                "contact":"12345","operator":"7","rule_version":"1","corrects":"","appeal":"",
+                "term":{"status":2,"lapses_at_ms":4733510400000,"on_lapse":1},
+                "origin":{"id":"00000000000000b2","of":"new","earlier":""},"lines":[3]},
+            "reviewed":{"left_out":[],"root":"","left_out_names":{},"follow_ups":[]},
+            "changed_lines":[],"dropped":[],"draft":"","order_id":"","done":["",""],"answers":null}"#;
+        let directory = tempfile::tempdir().unwrap();
+        let desk = Folder::open(&directory.path().join("desk")).unwrap();
+        let task = desk.codes().join("00000000000000a1");
+        folder::create(&task).unwrap();
+        folder::write(&task.join("task.json"), stored.as_bytes()).unwrap();
+        // The task has the whole list of the order that it follows.
+        let [first, second, third] = [1, 2, 3].map(|byte| Hash([byte; 32]));
+        let list = format!("code\n{first}\n{second}\n{third}\n");
+        folder::write(&task.join(LIST), list.as_bytes()).unwrap();
+
+        let task = Task::read(&desk, "00000000000000a1").unwrap();
+        let order = task.to_order(&desk).unwrap().unwrap();
+        let codes = order.codes.codes.iter().map(|listed| listed.code);
+        assert_eq!(Vec::from_iter(codes), [second.0]);
+        assert_eq!(order.order.status(), CodeStatus::Yellow);
+        assert_eq!(order.order.lapses_at_ms, 4_733_510_400_000);
+    }
+
+    #[test]
+    fn a_follow_up_of_0_1_3_continues_the_order_that_was_displaced() {
+        let displaced = Hash([7; 32]);
+        let stored =
+            format!(r#"{{"id":"00000000000000b2","of":"earlier","earlier":"{displaced}"}}"#);
+        let origin: Origin = serde_json::from_str(&stored).unwrap();
+        assert_eq!(origin.order(), displaced);
+    }
+}
