@@ -79,8 +79,8 @@ class Release:
         }
 
     def unpack(self) -> None:
-        for name in ("ledger.tar.xz", "files.tar.xz"):
-            with tarfile.open(RELEASES / self.name / name) as archive:
+        for path in sorted((RELEASES / self.name).glob("*.tar.xz")):
+            with tarfile.open(path) as archive:
                 # Newer versions of Python warn without a filter, and Debian 12's has none.
                 archive.extraction_filter = getattr(tarfile, "data_filter", None)
                 archive.extractall(self.directory)
