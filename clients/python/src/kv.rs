@@ -53,7 +53,7 @@ pub fn put(
         call.run().await
     };
     let rows = wait(py, timeout, work)?;
-    if let Err(failure) = kv::check_rows(&rows) {
+    if let Err(failure) = kv::check_rows(&writes, &rows) {
         let refused = writes.iter().zip(&rows);
         let refused =
             refused.filter(|(_, row)| row.decision.outcome.refusal() == failure.refused_for());

@@ -73,6 +73,8 @@ pub enum Cause {
     Form(PathBuf),
     /// The step would have an irreversible effect that the caller has not asked for. Nothing was signed.
     NeedsIntent(Intent),
+    /// These names of a register are not at the versions that the writer expected.
+    Conflict(Vec<String>),
     /// The step did what it could, and the message says what is left.
     Incomplete,
 }

@@ -32,7 +32,7 @@ macro_rules! keys {
             match cause {
                 $($cause => Some($key),)*
                 Cause::NeedsIntent(intent) => Some(intent.key),
-                Cause::StateOf(_) | Cause::Questions(_) => None,
+                Cause::StateOf(_) | Cause::Questions(_) | Cause::Conflict(_) => None,
             }
         }
     };

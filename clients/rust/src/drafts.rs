@@ -51,9 +51,13 @@ pub fn prepare(
         visibility,
         ..new_draft(chain, kind, body)
     };
-    let lifetime = chain.limits().max_entry_lifetime_ms / 2;
-    draft.not_after_ms = system::now_ms().saturating_add(lifetime);
+    draft.not_after_ms = system::now_ms().saturating_add(lifetime_ms(chain));
     draft
+}
+
+/// For how long a new draft can be submitted.
+pub(crate) fn lifetime_ms(chain: &cairn_ledger::chain::Chain) -> u64 {
+    chain.limits().max_entry_lifetime_ms / 2
 }
 
 /// Adds an approval to a draft, if it is for this ledger and not signed with this key yet.

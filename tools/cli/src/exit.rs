@@ -109,6 +109,7 @@ fn advice(cause: &Cause) -> Option<String> {
         | Cause::NoToken
         | Cause::WrongPin
         | Cause::PinLocked
+        | Cause::Conflict(_)
         | Cause::Incomplete => return None,
         Cause::NeedsIntent(intent) => format!("if that is intended, add --{}", intent.option),
         Cause::OtherLedger => "name a node of your ledger with --node".to_owned(),

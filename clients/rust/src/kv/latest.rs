@@ -1,6 +1,5 @@
 //! Proves the latest versions of many names, by their hashes.
 
-use cairn_ledger::apps::kv::name_hash;
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
@@ -32,7 +31,7 @@ impl Certified for Batch {
     }
 }
 
-/// The latest version under each of these subjects of entries, and the time as of which all of them were the latest.
+/// The latest version under each of these name hashes, and the time as of which all of them were the latest.
 pub async fn latest(
     session: &Session,
     name_hashes: &[Hash],
@@ -46,16 +45,15 @@ pub async fn latest(
     Ok((versions, as_of_ms))
 }
 
-/// Like [`batch`] for names of one author, each with the version that the caller knows of. If a node lacks such a
+/// Like [`batch`] for name hashes, each with the version that the caller knows of. If a node lacks such a
 /// version, or its certificate is from before `since_ms`, the other nodes are asked, too.
 pub(super) async fn of_names(
     session: &Session,
-    author: &Hash,
-    names: &[(String, u64)],
+    names: &[(Hash, u64)],
     own_key: Option<&dyn Signer>,
     since_ms: u64,
 ) -> Result<Batch, Failure> {
-    let hashes = Vec::from_iter(names.iter().map(|(name, _)| name_hash(&author.0, name)));
+    let hashes = Vec::from_iter(names.iter().map(|(name_hash, _)| *name_hash));
     let is_preferred = |batch: &Batch| {
         let mut pairs = names.iter().zip(&batch.versions);
         batch.checkpoint.latest_as_of_ms() >= since_ms
@@ -93,7 +91,7 @@ async fn of_node(
     let name_hashes = names.iter().map(|name| name.to_bytes()).collect();
     let answer = client.batch_get_values(v1::BatchGetValuesRequest {
         name_hashes,
-        min_tree_size: 0,
+        min_tree_size: session.known_tree_size(),
     });
     let answer = answer.await.map_err(|status| without_proof(node, status))?;
     let mut answer = answer.into_inner();

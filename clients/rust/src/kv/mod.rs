@@ -30,7 +30,7 @@ pub use latest::latest;
 pub use link::link;
 pub use list::{ListOptions, list};
 pub use put::{Call, Row};
-pub use put::{PutOptions, Written, put, put_all};
+pub use put::{PutOptions, Written, draft_transaction, put, put_all, transaction};
 pub use refusals::check_rows;
 
 use crate::cause_key::{OLD_ANSWER, WRONG_ANSWER};

@@ -1,7 +1,7 @@
 //! The failures with which a client refuses to put or to read values. `cairn-ledger` decides and words them.
 
 use cairn_ledger::apps::kv;
-use cairn_ledger::apps::kv::decide::Outcome;
+use cairn_ledger::apps::kv::decide::{Outcome, Write};
 use cairn_ledger::chain::Chain;
 
 use super::Row;
@@ -27,24 +27,50 @@ const UNERASABLE: Intent = Intent {
     option: "allow-unerasable",
 };
 
-/// Fails if a row was refused.
-pub fn check_rows(rows: &[Row]) -> Result<(), Failure> {
+/// Fails if a row was refused. `rows` are the outcomes of `writes`.
+pub fn check_rows(writes: &[Write], rows: &[Row]) -> Result<(), Failure> {
     Outcome::REFUSED
         .into_iter()
-        .try_for_each(|outcome| check_outcome(rows, outcome))
+        .try_for_each(|outcome| check_outcome(writes, rows, outcome))
 }
 
-fn check_outcome(rows: &[Row], outcome: Outcome) -> Result<(), Failure> {
-    let found = rows.iter().filter(|row| row.decision.outcome == outcome);
-    let remarks = Vec::from_iter(found.filter_map(|row| row.decision.remark.clone()));
+fn check_outcome(writes: &[Write], rows: &[Row], outcome: Outcome) -> Result<(), Failure> {
+    let found = writes
+        .iter()
+        .zip(rows)
+        .filter(|(_, row)| row.decision.outcome == outcome);
+    let remarks = Vec::from_iter(
+        found
+            .clone()
+            .filter_map(|(_, row)| row.decision.remark.clone()),
+    );
     let Some(key) = outcome.refusal().filter(|_| !remarks.is_empty()) else {
         return Ok(());
     };
-    let failure = refused(key, outcome.failure(&remarks, rows.len()));
-    if outcome == Outcome::Confusable {
-        return Err(failure.because(Cause::NeedsIntent(CONFUSABLE)));
+    let are_others_held_back = rows.iter().any(Row::is_due);
+    let failure = if outcome == Outcome::Conflicting && are_others_held_back {
+        refused(key, Outcome::transaction_failure(&remarks))
+    } else {
+        refused(key, outcome.failure(&remarks, rows.len()))
+    };
+    Err(match outcome {
+        Outcome::Confusable => failure.because(Cause::NeedsIntent(CONFUSABLE)),
+        Outcome::Conflicting => failure.because(Cause::Conflict(
+            found.map(|(write, _)| write.put.name.clone()).collect(),
+        )),
+        _ => failure,
+    })
+}
+
+impl Failure {
+    /// After a `VERSION_CONFLICT`, every name that caused it. Otherwise none.
+    pub fn conflicting_names(&self) -> &[String] {
+        let names = self.causes().iter().find_map(|cause| match cause {
+            Cause::Conflict(names) => Some(&names[..]),
+            _ => None,
+        });
+        names.unwrap_or_default()
     }
-    Err(failure)
 }
 
 /// Fails if the author's key is revoked, unless the caller has asked for such values.

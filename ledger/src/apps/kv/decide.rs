@@ -6,6 +6,7 @@ use bytes::Bytes;
 use cairn_proto::v1;
 
 use super::{Put, Writer};
+use crate::data::transaction::MAX_WRITES;
 use crate::encoding::visible;
 use crate::entry::NotSigned;
 use crate::hash;
@@ -114,6 +115,11 @@ impl Outcome {
         matches!(self, Outcome::New | Outcome::Changed)
     }
 
+    /// Whether the value needs no entry, and does not make the call fail.
+    pub fn is_passed_over(self) -> bool {
+        !self.is_written() && self.refusal().is_none()
+    }
+
     /// Whether no value of the call is submitted, because the other values may have the same mistake.
     pub fn stops_call(self) -> bool {
         matches!(self, Outcome::Restricted | Outcome::Confusable)
@@ -131,20 +137,16 @@ impl Outcome {
 
     /// The message of a call with `total` values, of which those with these remarks have this outcome.
     pub fn failure(self, remarks: &[String], total: usize) -> String {
-        let named = remarks[..remarks.len().min(MAX_NAMED)].join("; ");
-        let more = match remarks.len().saturating_sub(MAX_NAMED) {
-            0 => String::new(),
-            more => format!("; and {more} more"),
-        };
+        let named = listed(remarks, MAX_NAMED);
         if self == Outcome::Restricted {
             return format!(
-                "nothing was put, because a public value can never be erased: {named}{more}; to publish a value under \
+                "nothing was put, because a public value can never be erased: {named}; to publish a value under \
                  such a name, pass its latest version as if_version (for one name in the CLI: --if-version)"
             );
         }
         if self == Outcome::Confusable {
             return format!(
-                "nothing was put: {named}{more}; correct the spelling, or the register would have both names"
+                "nothing was put: {named}; correct the spelling, or the register would have both names"
             );
         }
         let which = match (remarks.len(), total) {
@@ -154,7 +156,41 @@ impl Outcome {
                 format!("{lost} of {all} values were not put, and the others are recorded")
             }
         };
-        format!("{which}: {named}{more}; read the latest value, and decide again")
+        format!("{which}: {named}; read the latest value, and decide again")
+    }
+
+    /// The message of a transaction that was not put, because the values with these remarks conflict.
+    pub fn transaction_failure(remarks: &[String]) -> String {
+        let named = listed(remarks, MAX_WRITES);
+        format!("nothing was put: {named}; read the latest values, and decide again")
+    }
+}
+
+fn listed(remarks: &[String], most: usize) -> String {
+    let named = remarks[..remarks.len().min(most)].join("; ");
+    match remarks.len().saturating_sub(most) {
+        0 => named,
+        more => format!("{named}; and {more} more"),
+    }
+}
+
+/// Turns the decisions about single `writes` into those of one transaction.
+///
+/// By itself, a write whose value is there already succeeds, even if its expected version is out of date. In a
+/// transaction that holds only if all values are there. Otherwise a second transfer of a licence would find the old
+/// licence "transferred" by the first, and create another new one.
+pub fn join<'a>(writes: &[Write], decisions: impl IntoIterator<Item = &'a mut Decision>) {
+    let decisions = Vec::from_iter(decisions);
+    if decisions
+        .iter()
+        .all(|decision| decision.outcome.is_passed_over())
+    {
+        return;
+    }
+    for (write, decision) in writes.iter().zip(decisions) {
+        if matches!(decision.outcome, Outcome::Unchanged | Outcome::Erased) {
+            write.join(decision);
+        }
     }
 }
 
@@ -215,13 +251,71 @@ impl Write {
             _ => 0,
         };
         // An old proof may show a value that has been replaced, and the write would then be dropped.
-        let is_dropped = !outcome.is_written() && outcome.refusal().is_none();
+        let is_dropped = outcome.is_passed_over();
         Ok(Decision {
             outcome,
             version,
             is_final: !is_dropped || self.put.if_version.is_some() || seen.is_from_after_start,
             remark: self.remark(outcome, seen.latest, earlier),
         })
+    }
+
+    /// The decision if `if_version` is the latest version. With it, a transaction needs no read.
+    pub fn as_expected(&self) -> Option<Decision> {
+        let latest = self.put.if_version?;
+        Some(Decision {
+            outcome: if latest == 0 {
+                Outcome::New
+            } else {
+                Outcome::Changed
+            },
+            version: latest.saturating_add(1),
+            is_final: true,
+            remark: None,
+        })
+    }
+
+    /// Changes the decision about a value that the latest version has, in a transaction that writes other values.
+    fn join(&self, decision: &mut Decision) {
+        let latest = decision.version;
+        let remark = match (self.expected_version(), &self.basis) {
+            (Some(expected), _) if expected == latest => return,
+            (Some(expected), _) => format!("is at version {latest}, not at {expected}"),
+            (None, Basis::Unstated) => return,
+            (None, _) if self.is_as_in_previous_list() => return,
+            (None, _) if decision.outcome == Outcome::Erased => {
+                format!("was erased in version {latest}; to put a value, pass that as if_version")
+            }
+            // Written again, so that the transaction fails if the name changes meanwhile.
+            (None, Basis::Any) => {
+                *decision = Decision {
+                    outcome: Outcome::Changed,
+                    version: latest + 1,
+                    is_final: true,
+                    remark: None,
+                };
+                return;
+            }
+            (None, _) => format!("is at version {latest}, which is not as in the previous list"),
+        };
+        *decision = self.conflict(&remark);
+    }
+
+    /// Makes this write a cause of its transaction's rejection. `decision` is from after the rejection, and `version`
+    /// is the one that was submitted.
+    pub fn lose_transaction(&self, decision: &mut Decision, version: u64) {
+        if decision.outcome != Outcome::Conflicting {
+            *decision = self.conflict(&format!("was not at version {}", version - 1));
+        }
+    }
+
+    fn conflict(&self, remark: &str) -> Decision {
+        Decision {
+            outcome: Outcome::Conflicting,
+            version: 0,
+            is_final: true,
+            remark: Some(format!("\"{}\" {remark}", visible::escape(&self.put.name))),
+        }
     }
 
     /// The version that the writer takes for the latest one, if it names one.

@@ -26,7 +26,7 @@ pub const MAX_RECORDED: u64 = 1 << 30;
 pub const MAX_REJECTED: u64 = 64 << 20;
 /// Bytes that nodes store for an entry besides itself: its outcome, by block and by id, and its
 /// leaf.
-const ENTRY_OVERHEAD: u64 = 256;
+pub const ENTRY_OVERHEAD: u64 = 256;
 
 // Computing is counted in bytes, ten per microsecond. So in one hour, an author can use two minutes
 // of each node's processor, and seven seconds with rejected entries.
@@ -36,17 +36,11 @@ pub(crate) const PAIRING: u64 = 16 << 10;
 /// Cost of looking up a health code for an order.
 pub(crate) const CODE: u64 = 16;
 /// Cost of reading and writing the states of a name in a transaction.
-pub(crate) const WRITE: u64 = 128;
+pub const WRITE: u64 = 128;
 /// Cost of reading a recorded entry again.
 pub(crate) const RECORD: u64 = 4 << 10;
 /// Cost of looking up a prize and its rank.
 pub(crate) const PLACE: u64 = 128;
-
-/// The part of its author's quota that an accepted entry of a register uses: one with these `bytes`, and with so many
-/// `writes` if it is a transaction.
-pub fn register_weight(bytes: usize, writes: usize) -> u64 {
-    bytes as u64 + WRITE * writes as u64 + ENTRY_OVERHEAD
-}
 
 fn hour_of(ctx: &Ctx<'_, '_>, author: &[u8]) -> Result<v1::AuthorHour, StateError> {
     let hour = ctx.timestamp_ms / HOUR_MS;

@@ -23,13 +23,18 @@ the next version first, the command fails with VERSION_CONFLICT. A name has up t
 can be guessed, so keep personal data out of them.
 
 A row of a list changes an existing value only with --previous, --overwrite, or a column if_version or listed_version.
-At a terminal, the command shows the first rows of a list, and asks before it puts them.
+At a terminal, the command shows the first rows of a list, and asks before it puts them. With --atomic, one
+conflict keeps all rows from being put.
+
+If you are registered with an approver, the command sends a draft to the approver's inbox instead. The values are
+recorded when the approver signs the draft.
 
 Examples:
   cairn kv put licence/17 valid --public --key office.key
   cairn kv put licence/17 suspended --if-version 1 --public --key office.key
   cairn kv put batch/2041 --file result.json --restricted --key laboratory.key
   cairn kv put --from licences.csv --public --key office.key --dry-run
+  cairn kv put --from transfer.csv --atomic --public --key office.key
   cairn kv put --from february.xlsx --previous january.xlsx --name-column \"Licence no.\" \\
     --value-column Status --value-column Expires --public --key office.key")]
     Put(put::Args),

@@ -3,7 +3,9 @@
 use bytes::Bytes;
 use cairn_client::kv::{self, Basis, Content, Listing, Outcome, Row, Write};
 use cairn_ledger::encoding::visible;
+use cairn_ledger::hash::Hash;
 use cairn_office::kv::List;
+use serde::{Serialize, Serializer};
 use serde_json::{Map, Value, json};
 
 use crate::exit::Failure;
@@ -67,20 +69,55 @@ impl Gone {
     }
 }
 
+/// What one command has done, or would do.
+pub struct Run {
+    /// The outcome of each value in the list.
+    pub rows: Vec<Row>,
+    /// Whether a row has kept all others from being submitted.
+    pub is_stopped: bool,
+    /// The drafts that were sent instead, because the author has an approver.
+    pub sent: Option<Sent>,
+    /// In a dry run: how the real run would fail, because the author's quota does not suffice.
+    pub over_quota: Option<Failure>,
+}
+
+/// Transactions that wait for an approver.
+pub struct Sent {
+    pub approver_name: String,
+    pub drafts: Vec<Hash>,
+}
+
 /// The outcomes of one command.
 pub struct Outcomes<'a> {
     list: &'a List,
+    run: &'a Run,
     rows: &'a [Row],
     gone: Option<Gone>,
     is_dry_run: bool,
 }
 
+/// The JSON of a list. The object of each row is made only while it is printed.
+#[derive(Serialize)]
+struct ListView<'a> {
+    #[serde(flatten)]
+    totals: Value,
+    #[serde(serialize_with = "serialize_rows")]
+    values: &'a Outcomes<'a>,
+}
+
+fn serialize_rows<S: Serializer>(
+    outcomes: &&Outcomes<'_>,
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
+    serializer.collect_seq(outcomes.all().map(|(write, row)| outcomes.json(write, row)))
+}
+
 impl<'a> Outcomes<'a> {
-    /// `rows` has the outcome of each value in the list.
-    pub fn new(list: &'a List, rows: &'a [Row], gone: Option<Gone>, is_dry_run: bool) -> Self {
+    pub fn new(list: &'a List, run: &'a Run, gone: Option<Gone>, is_dry_run: bool) -> Self {
         Outcomes {
             list,
-            rows,
+            run,
+            rows: &run.rows,
             gone,
             is_dry_run,
         }
@@ -98,7 +135,7 @@ impl<'a> Outcomes<'a> {
         for (outcome, _) in OUTCOMES {
             view[outcome.key()] = self.with(outcome).count().into();
         }
-        // Scripts for 0.1.3 rely on `unchanged` to count every row that needed no entry.
+        // `unchanged` counts every row that needed no entry.
         let passed_over = [
             Outcome::Unchanged,
             Outcome::Superseded,
@@ -111,11 +148,18 @@ impl<'a> Outcomes<'a> {
             .count()
             .into();
         view["equal"] = self.with(Outcome::Unchanged).count().into();
-        view["values"] = self
-            .all()
-            .map(|(write, row)| self.json(write, row))
-            .collect();
+        view["drafts"] = self.drafts().into();
+        let view = ListView {
+            totals: view,
+            values: self,
+        };
         output::print(global, &view, |_| self.table());
+    }
+
+    /// The ids of the drafts that wait for the approver.
+    fn drafts(&self) -> Vec<String> {
+        let drafts = self.run.sent.iter().flat_map(|sent| &sent.drafts);
+        drafts.map(Hash::to_string).collect()
     }
 
     /// Prints the outcome of the only value. If that was refused, the error says all.
@@ -123,8 +167,10 @@ impl<'a> Outcomes<'a> {
         let write = &self.list.writes[0];
         let row = &self.rows[0];
         let mut view = self.json(write, row);
-        view["is_plan"] = self.is_dry_run.into();
-        if self.is_dry_run {
+        let is_plan = self.is_dry_run || self.run.sent.is_some();
+        view["is_plan"] = is_plan.into();
+        view["drafts"] = self.drafts().into();
+        if is_plan {
             return output::print(global, &view, |_| self.table());
         }
         let Some(written) = &row.written else {
@@ -147,13 +193,13 @@ impl<'a> Outcomes<'a> {
 
     /// Fails if a value was refused, or would be.
     pub fn check(&self) -> Result<(), Failure> {
-        let Err(failure) = kv::check_rows(self.rows) else {
+        let Err(failure) = kv::check_rows(&self.list.writes, self.rows) else {
             return Ok(());
         };
         let key = failure.cause_key().to_owned();
         let failure = if !self.is_dry_run {
             failure
-        } else if self.is_stopped() {
+        } else if self.run.is_stopped {
             failure.during("the real run would fail in the same way")
         } else {
             // The real run's message would say that the other values are recorded.
@@ -173,13 +219,7 @@ impl<'a> Outcomes<'a> {
 
     /// Whether nothing was submitted, whatever the outcomes are.
     fn is_plan(&self) -> bool {
-        self.is_dry_run || self.is_stopped()
-    }
-
-    /// Whether a row keeps all others from being submitted.
-    fn is_stopped(&self) -> bool {
-        let mut rows = self.rows.iter();
-        rows.any(|row| row.decision.outcome.stops_call())
+        self.is_dry_run || self.run.is_stopped || self.run.sent.is_some()
     }
 
     fn recorded(&self) -> u64 {
@@ -197,6 +237,7 @@ impl<'a> Outcomes<'a> {
             "version": row.decision.version,
             "entry_id": written.map(|written| written.entry_id.to_string()),
             "leaf_index": written.map(|written| written.leaf_index),
+            "position": written.and_then(|written| written.position),
             "is_new": written.is_some_and(|written| written.is_new),
             "is_replaced": outcome == Outcome::Superseded,
             "is_erased": outcome == Outcome::Erased,
@@ -219,10 +260,18 @@ impl<'a> Outcomes<'a> {
                 "dry run",
                 "nothing was put; this is what the real run would do",
             )
+        } else if let Some(sent) = &self.run.sent {
+            line(
+                "recorded",
+                format!(
+                    "0, until {} approves; the values would be as follows",
+                    sent.approver_name
+                ),
+            )
         } else if self.is_plan() {
             line(
                 "recorded",
-                "0, because of the restricted or confusable rows; the others would be as follows",
+                "0, because of the refused rows; the others would be as follows",
             )
         } else {
             line("recorded", count(self.recorded()))
@@ -238,6 +287,13 @@ impl<'a> Outcomes<'a> {
             if total > 0 || is_usual && self.rows.len() > 1 {
                 lines.push(line(outcome.key(), counted(total, "", named.collect())));
             }
+        }
+        if self.run.sent.is_some() {
+            let sign = |draft: &String| format!("cairn inbox sign {} --key FILE", &draft[..16]);
+            lines.push(line(
+                "the approver runs",
+                Vec::from_iter(self.drafts().iter().map(sign)).join("\n"),
+            ));
         }
         if !self.list.left_out.is_empty() {
             let headings = Vec::from_iter(self.list.left_out.iter().map(|heading| quoted(heading)));
@@ -279,7 +335,7 @@ impl<'a> Outcomes<'a> {
 
 /// What is known of the latest value. A restricted one may be known from its commitment.
 fn old_content(write: &Write, row: &Row) -> Option<Content> {
-    let content = &row.latest.as_ref()?.content;
+    let content = row.latest.as_ref()?;
     Some(match (content, row.decision.outcome, &write.basis) {
         (Content::Withheld, Outcome::Unchanged, _) => Content::Present(write.put.value.clone()),
         (Content::Withheld, Outcome::Changed, Basis::Previous(Some(value)))

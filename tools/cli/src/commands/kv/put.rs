@@ -6,9 +6,10 @@ use std::path::{Path, PathBuf};
 
 use cairn_client::cause_key::OLD_ANSWER;
 use cairn_client::file::text_file::Flaw;
-use cairn_client::kv::{self, Call, Content, ListOptions, Put, Row, Write};
+use cairn_client::kv::{self, Call, ListOptions, Put, Row, Write};
 use cairn_client::session::{self, Session};
-use cairn_client::{file, key_file};
+use cairn_client::submit::entry_id;
+use cairn_client::{authors, file, inbox, key_file};
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_lists::{scanner, table};
@@ -16,9 +17,10 @@ use cairn_office::code::codes_file;
 use cairn_office::kv::{Headings, List, Previous};
 use cairn_office::lottery::files::receipt_file::ReceiptFile;
 use cairn_office::lottery::files::receipts;
+use cairn_proto::v1::DraftAction;
 use clap::ArgGroup;
 
-use super::outcomes::{Gone, Outcomes};
+use super::outcomes::{Gone, Outcomes, Run, Sent};
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::list::{Workbook, with_sheet_flag};
@@ -63,6 +65,9 @@ pub struct Args {
     /// Show what would change, and put nothing. The exit code is that of the real run
     #[arg(long)]
     dry_run: bool,
+    /// Put the list in one transaction: all rows that need a change, at most 1,000, or none
+    #[arg(long, conflicts_with = "name")]
+    atomic: bool,
     /// Put a list without the confirmation that a terminal asks for
     #[arg(long)]
     yes: bool,
@@ -120,7 +125,7 @@ impl Args {
         let bar = progress::bar(global, list.writes.len() as u64, "values");
         let decided = self.decide(&session, &list.writes, &key, &bar).await;
         bar.finish();
-        let (author, rows) = decided.map_err(|failure| {
+        let (author, mut run) = decided.map_err(|failure| {
             let lacks_version = self.from.is_none() && self.if_version.is_none();
             if lacks_version && failure.cause_key() == OLD_ANSWER {
                 let advice = "a put with --if-version needs no recent certificate";
@@ -137,16 +142,18 @@ impl Args {
             None => None,
         };
 
-        let outcomes = Outcomes::new(&list, &rows, gone, self.dry_run);
+        let over_quota = run.over_quota.take();
+        let outcomes = Outcomes::new(&list, &run, gone, self.dry_run);
         if self.from.is_some() {
             outcomes.print_list(global);
         } else {
             outcomes.print_single(global);
         }
         if !self.read_own {
-            advise_reading(&rows, &key);
+            advise_reading(&run.rows);
         }
-        outcomes.check()
+        outcomes.check()?;
+        over_quota.map_or(Ok(()), Err)
     }
 
     /// Shows the first rows, and asks whether to put the list. Text in another encoding can be valid UTF-8, and only
@@ -180,17 +187,33 @@ impl Args {
         writes: &[Write],
         key: &dyn Signer,
         bar: &Bar,
-    ) -> Result<(Hash, Vec<Row>), Failure> {
+    ) -> Result<(Hash, Run), Failure> {
         let mut call = Call::begin(session, writes, key, bar).await?;
         call.reads_own = self.read_own;
         call.options.allow_confusable = self.allow_confusable;
         call.options.allow_unerasable = self.allow_unerasable;
-        let rows = if self.dry_run {
+        call.is_atomic = self.atomic;
+        let is_plan = self.dry_run || call.approver.is_some();
+        let rows = if is_plan {
             call.plan().await?
         } else {
             call.run().await?
         };
-        Ok((call.author, rows))
+        let mut run = Run {
+            is_stopped: call.is_stopped(&rows),
+            rows,
+            sent: None,
+            over_quota: None,
+        };
+        if run.is_stopped {
+            return Ok((call.author, run));
+        }
+        if self.dry_run {
+            run.over_quota = call.over_quota(&run.rows).await?;
+        } else if let Some(approver) = call.approver {
+            run.sent = send_drafts(session, &call, &run.rows, &approver, key).await?;
+        }
+        Ok((call.author, run))
     }
 
     fn lists(&self, path: &Path) -> Result<(List, Option<Previous>), Failure> {
@@ -243,6 +266,38 @@ impl Args {
             notes: Vec::new(),
         })
     }
+}
+
+/// Sends the transactions for the planned rows to the author's approver. `None`: no row needs a change.
+async fn send_drafts(
+    session: &Session,
+    call: &Call<'_>,
+    rows: &[Row],
+    approver: &Hash,
+    key: &dyn Signer,
+) -> Result<Option<Sent>, Failure> {
+    let drafts = call.drafts(rows)?;
+    if drafts.is_empty() {
+        return Ok(None);
+    }
+    let approver_name = authors::name(session, &approver.0).await?;
+    let credential = inbox::sign_in(session, key)?;
+    for (sent, draft) in drafts.iter().enumerate() {
+        let message = inbox::about_draft(draft, DraftAction::Share, "");
+        inbox::send(session, &credential, message)
+            .await
+            .map_err(|failure| {
+                failure.during(&format!(
+                    "sending draft {} of {} to the approver",
+                    sent + 1,
+                    drafts.len()
+                ))
+            })?;
+    }
+    Ok(Some(Sent {
+        approver_name,
+        drafts: drafts.iter().map(entry_id).collect(),
+    }))
 }
 
 /// The content of a file, unless that is a key, or has applicants' receipts or issued health codes. The operators of
@@ -306,13 +361,8 @@ async fn gone_from_register(
 }
 
 /// Names `--read-own` if latest values could not be compared, so that rows are held back or recorded again.
-fn advise_reading(rows: &[Row], key: &dyn Signer) {
-    let is_unread = |row: &&Row| {
-        row.latest.as_ref().is_some_and(|latest| {
-            latest.content == Content::Withheld && latest.signed_by != key.public_key()[..]
-        })
-    };
-    let unread = rows.iter().filter(is_unread).count() as u64;
+fn advise_reading(rows: &[Row]) {
+    let unread = rows.iter().filter(|row| row.is_uncompared).count() as u64;
     if unread > 0 {
         output::note(format_args!(
             "note: an earlier key has signed the latest version of {}, which is restricted; to compare such values, \
