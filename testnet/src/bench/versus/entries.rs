@@ -35,9 +35,25 @@ impl Authors {
         )
     }
 
+    /// The key of the author at `index`.
+    pub fn key(&self, index: usize) -> &SigningKey {
+        &self.0[index]
+    }
+
     /// A cluster whose genesis has these authors.
     pub async fn create_cluster(
         &self,
+        layout: &Layout,
+        programs: &Programs,
+        ports: PortBlock,
+    ) -> anyhow::Result<Cluster> {
+        self.create_cluster_in(None, layout, programs, ports).await
+    }
+
+    /// Like [`Self::create_cluster`], with an edition other than the newest.
+    pub async fn create_cluster_in(
+        &self,
+        rules_version: Option<u32>,
         layout: &Layout,
         programs: &Programs,
         ports: PortBlock,
@@ -49,6 +65,7 @@ impl Authors {
             .collect();
         let overrides = Overrides {
             more_authors: &keys,
+            rules_version,
             ..Overrides::default()
         };
         let mut cluster = create_cluster(layout, programs, ports, overrides).await?;

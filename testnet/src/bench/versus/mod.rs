@@ -9,8 +9,10 @@ mod cairn;
 mod entries;
 mod etcd;
 mod growth;
+mod registers;
 mod system;
 
+use std::path::PathBuf;
 use std::process::Command;
 use std::time::Duration;
 
@@ -36,6 +38,7 @@ Examples:
   testnet/versus-etcd --leader-apart   the leader shares its processor with no other node or client
   testnet/versus-etcd --authors 200    entries of many authors
   testnet/versus-etcd --grow 1000000   the ratio at each size, while both grow to so many entries
+  testnet/versus-etcd --register 100000   transactions of 100 writes, each with its expected version
 
 Needs etcd: on Debian, apt-get install etcd-server. Medians of all runs are printed, with the least and the most.
 A ratio is Cairn's value divided by etcd's in the same pair.";
@@ -59,6 +62,12 @@ pub struct Options {
     /// Instead, append so many entries to one cluster of each, in turns, and print rates and costs as they grow
     #[arg(long, value_name = "N", conflicts_with = "leader_apart", value_parser = clap::value_parser!(u32).range(1_000..=10_000_000))]
     grow: Option<u32>,
+    /// Instead, create so many names in transactions, and then change each of them
+    #[arg(long, value_name = "N", conflicts_with_all = ["leader_apart", "grow", "authors"], value_parser = clap::value_parser!(u32).range(1_000..=1_000_000))]
+    register: Option<u32>,
+    /// With --register: also measure the optimised binaries in this directory, which write one entry for each name
+    #[arg(long, value_name = "DIR", requires = "register")]
+    baseline: Option<PathBuf>,
 }
 
 /// Runs it in `layout`, whose folder it replaces.
@@ -67,6 +76,14 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
         bail!("etcd is not installed; on Debian: apt-get install etcd-server");
     }
     let programs = Programs::find()?;
+    let version = Command::new("etcd").arg("--version").output()?.stdout;
+    println!(
+        "{}",
+        String::from_utf8_lossy(&version)
+            .lines()
+            .next()
+            .unwrap_or_default()
+    );
     cluster::clear(&layout)?;
     let done = tokio::select! {
         done = compare(&layout, &programs, &options) => done,
@@ -81,6 +98,9 @@ async fn compare(layout: &Layout, programs: &Programs, options: &Options) -> any
         let needed = u8::try_from(entries.div_ceil(ENTRIES_PER_AUTHOR))?;
         let authors = Authors::new(options.authors.max(needed));
         return growth::run(layout, programs, &authors, entries as usize).await;
+    }
+    if let Some(names) = options.register {
+        return registers::run(layout, programs, options, names as usize).await;
     }
     let time = Duration::from_secs(options.seconds);
     let limit = limit(layout.root(), time.min(Duration::from_secs(2))).await?;

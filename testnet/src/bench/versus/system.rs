@@ -111,7 +111,7 @@ pub(super) async fn limit(folder: &Path, time: Duration) -> anyhow::Result<Durat
     Ok(trip * 2 + *sync)
 }
 
-fn median_latency(tally: &Tally) -> anyhow::Result<Duration> {
+pub(super) fn median_latency(tally: &Tally) -> anyhow::Result<Duration> {
     tally
         .percentile(0.5)
         .context("more than half of the calls had no answer")
