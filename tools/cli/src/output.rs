@@ -216,14 +216,42 @@ pub fn failure(global: &Global, failure: &Failure) {
     }
 }
 
+/// Prints one line of JSON while it is serialized, because a result can have millions of rows.
 fn json<T: Serialize + ?Sized>(value: &T) {
-    emit(&json_text(value));
+    let mut out = io::BufWriter::new(stdout().lock());
+    finish(
+        write_json(&mut out, value)
+            .and_then(|()| writeln!(out))
+            .and_then(|()| out.flush()),
+    );
 }
 
 fn json_text<T: Serialize + ?Sized>(value: &T) -> String {
-    let text = serde_json::to_string(value);
-    let text = text.unwrap_or_else(|error| format!(r#"{{"unprintable":"{error}"}}"#));
-    visible::escape_json(text)
+    let mut text = Vec::new();
+    match write_json(&mut text, value) {
+        Ok(()) => String::from_utf8_lossy(&text).into_owned(),
+        Err(error) => format!(r#"{{"unprintable":"{error}"}}"#),
+    }
+}
+
+fn write_json<T: Serialize + ?Sized>(out: impl io::Write, value: &T) -> io::Result<()> {
+    Ok(value.serialize(&mut serde_json::Serializer::with_formatter(
+        out,
+        VisibleJson,
+    ))?)
+}
+
+/// Compact JSON in which hidden characters are escaped.
+struct VisibleJson;
+
+impl serde_json::ser::Formatter for VisibleJson {
+    fn write_string_fragment<W: io::Write + ?Sized>(
+        &mut self,
+        out: &mut W,
+        fragment: &str,
+    ) -> io::Result<()> {
+        out.write_all(visible::escape_json(fragment.to_owned()).as_bytes())
+    }
 }
 
 /// Formats names and values in two columns. Further lines of a value are indented below its first.

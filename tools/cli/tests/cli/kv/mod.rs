@@ -5,6 +5,7 @@ mod intents;
 mod listings;
 mod lists;
 mod readers;
+mod transactions;
 mod writers;
 
 use std::fs;
@@ -123,7 +124,7 @@ fn valid_suspended_valid_gives_three_versions_and_a_repeated_command_none() {
             "{error}"
         );
     }
-    assert_eq!(live.kinds(), [EntryKind::NamedValue; 3]);
+    assert_eq!(live.kinds(), [EntryKind::Transaction; 3]);
 
     for (command, expected) in [("get", "valid"), ("history", "valid suspended valid")] {
         let file = live.path("name.proof");

@@ -7,6 +7,7 @@ use std::time::Duration;
 use cairn_client::kv::{Basis, Call, Outcome, Row, Write};
 use cairn_client::session;
 use cairn_client::settings::Settings;
+use cairn_ledger::apps::kv::recorded;
 use cairn_ledger::data::records::{self, Bodies};
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash;
@@ -251,14 +252,13 @@ impl World {
             let entry = records::read_entry(&ledger.state, leaf, Bodies::All).unwrap();
             let entry = entry.unwrap().entry.unwrap();
             let envelope: v1::Envelope = canonical::decode(&entry.envelope).unwrap();
-            if envelope.kind() == EntryKind::NamedValue {
-                let body: v1::NamedValue = canonical::decode(&entry.body).unwrap();
+            for write in recorded::writes(&envelope, &entry.body, &entry.values).unwrap() {
                 self.history.push(Real {
-                    value: body.value,
-                    is_public: envelope.visibility() == v1::Visibility::Public,
+                    value: write.content.unwrap().value,
+                    is_public: write.is_public,
                     is_erased: false,
                     entry_id: hash::plain(&entry.envelope),
-                    key: envelope.author,
+                    key: envelope.author.clone(),
                 });
             }
         }
