@@ -2,7 +2,7 @@
 //!
 //! The map proves the state of the latest version, and each state has the hash of the one before. A state has the id
 //! of its entry, which commits to the value: as its body, or through the path of a write in a transaction. So no
-//! version can be left out, changed or added.
+//! version can be left out, changed or added. A state also has the key of the approval, which the id does not cover.
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
@@ -221,8 +221,8 @@ fn approver(
 }
 
 /// Verifies an answer of `BatchGetValues` under the certified checkpoint of its page. Returns the latest version of
-/// each of the first names, and of one at least. The response has no author's record, so the caller checks whether
-/// the versions need an approval.
+/// each of the first names, and of one at least. A version has an approval exactly if its state names one. The
+/// response has no author's record, so it does not show who the approver is.
 pub fn latest_values(
     chain: &Chain,
     checkpoint: &CertifiedCheckpoint,
@@ -293,8 +293,8 @@ impl VersionEntry {
         // Copied, because a version can be kept for much longer than its response.
         let approved_by = approval.map(|approval| Bytes::copy_from_slice(&approval.public_key));
         require(
-            approved_by.as_ref() != Some(&envelope.author),
-            "approval by another key",
+            approved_by.as_deref().unwrap_or_default() == state.approved_by,
+            "approval by the key that the state names",
         )?;
         Ok(VersionEntry {
             envelope,
@@ -379,7 +379,8 @@ fn transaction_value<'a>(
     state: &v1::KvState,
 ) -> Result<&'a [u8], VerifyError> {
     require(
-        envelope.kind() == EntryKind::Transaction,
+        envelope.kind() == EntryKind::Transaction
+            && state.count as usize <= transaction::MAX_WRITES,
         "transaction of a version",
     )?;
     let leaf = transaction::leaf_hash(&v1::Write {

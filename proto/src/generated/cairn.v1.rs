@@ -1498,6 +1498,9 @@ pub struct KvState {
     /// In a transaction: whether its value is restricted. Since edition 10.
     #[prost(bool, tag = "9")]
     pub restricted: bool,
+    /// 32 bytes, or absent: the key with which the author's approver co-signed its entry. Since edition 10.
+    #[prost(bytes = "bytes", tag = "10")]
+    pub approved_by: ::prost::bytes::Bytes,
 }
 /// Writes several names of one author atomically. Everybody can read this body. The values are beside it, in
 /// SignedEntry.values, so that each value can be proven, withheld and erased by itself.

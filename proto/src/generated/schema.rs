@@ -497,6 +497,7 @@ pub(crate) static KV_STATE: Schema = Schema { name: "KvState", doc: doc!("The ma
     Field { tag: 7, name: "position", doc: doc!("In a transaction: the position of its write, from 0. Since edition 10."), label: NO_LABEL, kind: Kind::Uint32, repeated: false, ascending: false, since: 10, choice: false, holds: None },
     Field { tag: 8, name: "count", doc: doc!("The number of writes in its transaction. 0: its entry is a NAMED_VALUE. Since edition 10."), label: NO_LABEL, kind: Kind::Uint32, repeated: false, ascending: false, since: 10, choice: false, holds: None },
     Field { tag: 9, name: "restricted", doc: doc!("In a transaction: whether its value is restricted. Since edition 10."), label: NO_LABEL, kind: Kind::Bool, repeated: false, ascending: false, since: 10, choice: false, holds: None },
+    Field { tag: 10, name: "approved_by", doc: doc!("32 bytes, or absent: the key with which the author's approver co-signed its entry. Since edition 10."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 10, choice: false, holds: None },
 ] };
 impl Described for crate::v1::KvState { fn schema() -> &'static Schema { &KV_STATE } }
 pub(crate) static TRANSACTION: Schema = Schema { name: "Transaction", doc: doc!("Writes several names of one author atomically. Everybody can read this body. The values are beside it, in SignedEntry.values, so that each value can be proven, withheld and erased by itself."), label: label!("Register transaction", "登记事务", "在本单位的登记簿中，同时写入一个或多个名称的最新内容。要么全部生效，要么都不生效。"), fields: &[

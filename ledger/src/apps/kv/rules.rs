@@ -181,6 +181,12 @@ fn advance(
     let keys = Vec::from_iter(versions.iter().map(|(name_hash, _)| latest_key(name_hash)));
     let found = ctx.map_get_many(&keys)?;
     let entry_id = entry.id.to_bytes();
+    // The entry's id does not cover its approval. Without this key in the state, anybody could put a signature of
+    // another key into a proof.
+    let approved_by = match entry.approvals.first() {
+        Some(approver) => ctx.author(approver)?.unwrap_or_default().public_key,
+        None => Bytes::new(),
+    };
     let mut changes = Vec::with_capacity(2 * versions.len());
     let mut conflicts = Vec::new();
     for (position, ((name_hash, mut next), record)) in versions.into_iter().zip(found).enumerate() {
@@ -200,6 +206,7 @@ fn advance(
         next.entry_id = entry_id.clone();
         next.leaf_index = ctx.leaf_index;
         next.timestamp_ms = ctx.timestamp_ms;
+        next.approved_by = approved_by.clone();
         changes.push((keys[position], canonical::encode(&next)));
     }
     if conflicts.is_empty() {
