@@ -146,7 +146,8 @@ pub fn check_served(
     check_values(&writes(body)?, values, |write| write.restricted)
 }
 
-fn check_no_values(values: &[Bytes]) -> Result<(), TransactionError> {
+/// Checks the values of an entry that is no transaction.
+pub(crate) fn check_no_values(values: &[Bytes]) -> Result<(), TransactionError> {
     values
         .is_empty()
         .then_some(())

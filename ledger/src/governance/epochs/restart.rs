@@ -14,7 +14,7 @@ use super::Epochs;
 use crate::chain;
 use crate::data::admission::{self, AdmissionError};
 use crate::data::checkpoint::{self, CertifiedCheckpoint, CertifyError};
-use crate::data::{header, map, policy};
+use crate::data::{header, map, policy, transaction};
 use crate::encoding::canonical;
 use crate::hash::{self, Hash};
 use crate::runtime::signers;
@@ -79,6 +79,7 @@ pub(super) fn check(
     if envelope.body_hash != hash::plain(&entry.body).0[..] {
         return Err(AdmissionError::BodyMismatch.into());
     }
+    transaction::check_no_values(&entry.values).map_err(AdmissionError::from)?;
     admission::check_signers(&envelope, &entry.signatures)?;
     admission::verify_signatures(&epochs.chain_id, &entry.envelope, &entry.signatures)?;
     let restart = body(entry)?;

@@ -245,6 +245,16 @@ fn nobody_restarts_a_ledger_that_runs_nor_alone_nor_with_old_promises() {
     assert!(matches!(further, NoRestart::OtherBlock { .. }), "{further}");
 }
 
+/// Nothing signs them, and earlier verifiers could not read a proof that has them.
+#[test]
+fn a_restart_has_no_values() {
+    let lost = lost();
+    let mut entry = lost.agreed(&OFFICES[..3]);
+    restarted(&lost, &entry).unwrap();
+    entry.values.push("unsigned".into());
+    assert!(restarted(&lost, &entry).is_err());
+}
+
 #[test]
 fn no_bit_of_a_restart_can_change() {
     let mut lost = lost();
