@@ -296,6 +296,11 @@ fn is_unswept(state: &dyn StateRead, place: &[u8], position: u16) -> Result<bool
     {
         return Ok(false);
     }
+    // The envelope is short, and the body can have 80 kB.
+    let envelope = v1::Envelope::decode(values::entry_without_body(state, place)?.envelope);
+    if !has_restricted_values(&envelope.map_err(|error| corrupt(&entry_at(place), error))?) {
+        return Ok(false);
+    }
     let write = transaction::write_at(&values::body_at(state, place)?, position);
     let write = write.ok_or_else(|| corrupt(&entry_at(place), "a value without a write"))?;
     Ok(write.restricted)

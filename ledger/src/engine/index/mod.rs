@@ -187,7 +187,13 @@ impl Index<'_> {
         }
         let wants_transactions = is_wanted(&EntryKind::Transaction.into());
         if let Some(name_hash) = Hash::from_slice(&request.subject).filter(|_| wants_transactions) {
-            found.extend(self.transactions_of(&name_hash, &within)?);
+            // A name can have millions of versions that are no transactions. So versions are read only from the
+            // ledger's first transaction on, and only as far as this page reaches.
+            let any_transaction = term(EntryKind::Transaction.into(), &With::Anything);
+            if let Some(&start) = leaves_of(&all, &any_transaction, &within)?.first() {
+                let end = found.iter().nth(PAGE - 1).copied().unwrap_or(within.end);
+                found.extend(self.transactions_of(&name_hash, &(start..end))?);
+            }
         }
         Ok(found.into_iter().take(PAGE).collect())
     }
