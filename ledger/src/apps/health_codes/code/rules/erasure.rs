@@ -120,6 +120,12 @@ fn erase_entries(ctx: &mut Ctx<'_, '_>, given: &v1::BodyErasure) -> Result<(), R
             add_value(ctx, &found, &writes, *id, &mut targets)?;
         }
     }
+    // The state of leaf 0 would have no bytes, and the map cannot hold such a value.
+    require_with(
+        ctx.leaf_index > 0,
+        RejectReason::ErasureNotAllowed,
+        "an erasure by ids cannot be the first entry of the log; record any other entry first",
+    )?;
 
     let state = canonical::encode(&v1::ErasedState {
         leaf_index: ctx.leaf_index,
