@@ -213,3 +213,36 @@ fn only_an_accepted_entry_has_a_leaf_index() {
         assert_eq!(shown.get("leaf_index"), expected);
     }
 }
+
+/// Asserts that `found` has all that `stated` has. Objects may have further keys.
+fn assert_states(found: &Value, stated: &Value) {
+    match stated {
+        Value::Object(fields) => {
+            for (key, value) in fields {
+                assert_states(found.get(key).expect(key), value);
+            }
+        }
+        Value::Array(items) => {
+            assert_eq!(found.as_array().map(Vec::len), Some(items.len()));
+            for (at, item) in items.iter().enumerate() {
+                assert_states(&found[at], item);
+            }
+        }
+        _ => assert_eq!(found, stated),
+    }
+}
+
+/// The verifier in Python has the same test, so both use the same keys.
+#[test]
+fn proofs_of_transactions_state_what_the_vectors_conclude() {
+    let vectors: Value = serde_json::from_str(include_str!("../../vectors/kv-10.json")).unwrap();
+    let chain_id = hex::decode(vectors["chain_id"].as_str().unwrap()).unwrap();
+    let chain_id = cairn_ledger::hash::Hash::from_slice(&chain_id).unwrap();
+    for group in ["valid", "receipts"] {
+        for case in vectors[group].as_array().unwrap() {
+            let file = case["file"].as_str().unwrap().as_bytes();
+            let facts = crate::proof::verify(&chain_id, file, None).unwrap();
+            assert_states(&facts, &case["concluded"]);
+        }
+    }
+}

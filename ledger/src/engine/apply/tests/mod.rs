@@ -139,6 +139,8 @@ fn a_leader_that_holds_an_entry_back_makes_it_expire() {
 #[test]
 fn a_body_that_is_not_canonical_is_rejected_in_every_kind() {
     let kinds = (1..=32).filter_map(|n| EntryKind::try_from(n).ok());
+    // A malformed transaction is not even admitted.
+    let kinds = kinds.filter(|kind| *kind != EntryKind::Transaction);
     let mut genesis = chain().genesis;
     genesis.rules_version = NEWEST_RULES;
     let newest = Chain::from_bytes(&canonical::encode(&genesis)).unwrap();

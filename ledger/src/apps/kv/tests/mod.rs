@@ -1,5 +1,16 @@
-//! The rule and the proofs of values under names, and `ledger/vectors/kv-8.json`.
+//! The rule and the proofs of a `NAMED_VALUE`, and `ledger/vectors/kv-8.json`. The other modules test edition 10, on
+//! the ledger of `scene`.
 #![allow(clippy::unwrap_used)]
+
+mod admission;
+mod approvers;
+mod erasure;
+mod index;
+mod proofs;
+mod salts;
+mod scene;
+mod transactions;
+mod vectors_10;
 
 use RejectReason::{FieldOutOfRange, SubjectMismatch, VersionConflict};
 use bytes::Bytes;
