@@ -99,13 +99,16 @@ def from_json(kind: str, value: Any, where: str) -> int | bytes:
 
 
 def encode(name: str, values: dict[str, Any]) -> bytes:
-    """The canonical bytes of a message with these fields. No answer has a list of numbers, which would be packed."""
+    """The canonical bytes of a message with these fields."""
     parts = []
     for number, field in sorted(_SCHEMAS[name].items()):
         value = values.get(field.name)
         if value is None or not (value or field.type in _SCHEMAS):
             continue
-        for item in value if field.label == "repeated" else [value]:
+        items: list[Any] = value if field.label == "repeated" else [value]
+        if field.label == "repeated" and field.type in _NUMBERS:
+            items = [b"".join(map(varint, items))]
+        for item in items:
             if isinstance(item, int):
                 parts += [varint(number << 3), varint(item)]
             else:

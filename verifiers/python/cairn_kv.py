@@ -1,6 +1,6 @@
 """What a proof of the values under a name shows: the latest version and those before it, or that there is none.
 
-It follows "Values under names" in section 12 of the page "Formats".
+It follows "Verifying the proof of a name" in section 12 of the page "Formats".
 """
 
 from __future__ import annotations
@@ -11,13 +11,15 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 import cairn_facts
-from cairn_crypto import domain, domain_parts
+from cairn_crypto import blake3, domain, domain_parts
 from cairn_facts import Facts
-from cairn_ledger import Certified, Trace, certify, check_signed, read_map, warnings
+from cairn_ledger import Certified, Trace, certify, check_signed, is_in_tree, read_map, warnings
 from cairn_messages import HIDDEN, InvalidProof, Message, decode, format_time, require, visible
 
-NAMED_VALUE = 21  # a value of EntryKind
+NAMED_VALUE, TRANSACTION = REGISTER_KINDS = 21, 22  # values of EntryKind
 PUBLIC = 1  # a value of Visibility
+APPROVAL = 2  # a value of SignaturePurpose
+MAX_WRITES = 1000
 MAY_BE_REPLACED = "this value may no longer hold: a later version, such as a revocation, may have replaced it"
 
 
@@ -28,6 +30,15 @@ class Version(NamedTuple):
     value: bytes | None = None
     erased_at_leaf: int | None = None
 
+    @property
+    def is_public(self) -> bool:
+        return not is_restricted(self.state, self.envelope)
+
+
+class Approver(NamedTuple):
+    id: bytes
+    name: str
+
 
 class Named(NamedTuple):
     """What a valid proof shows."""
@@ -36,6 +47,7 @@ class Named(NamedTuple):
     versions: list[Version]  # the newest first
     certified: Certified  # of the first page
     author_revoked: bool = False
+    approver: Approver | None = None
 
     @property
     def has_all_versions(self) -> bool:
@@ -46,8 +58,17 @@ def hash_name(author: bytes, name: str) -> bytes:
     return domain_parts("cairn v1 kv name", author, name.encode())
 
 
+def hash_write(name_hash: bytes, write: Message) -> bytes:
+    """The leaf in a transaction's tree, of a Write or of the KvState that it has made."""
+    return blake3(b"\0" + name_hash + write.version.to_bytes(8, "big") + write.commitment + bytes([write.restricted]))
+
+
+def is_restricted(state: Message, envelope: Message) -> bool:
+    return bool(state.restricted if state.count else envelope.visibility != PUBLIC)
+
+
 def check(file: Message, chain_id: bytes, trace: Trace) -> Named:
-    """Steps 1 to 3, and 7."""
+    """Steps 1, 2, 4 and 9."""
     proof = file.kv
     require(proof.pages, "12", "the proof has no page")
     require(len(proof.author) == 32, "12", "the author does not have 32 bytes")
@@ -57,6 +78,8 @@ def check(file: Message, chain_id: bytes, trace: Trace) -> Named:
     root, name_hash = certificates[0].header.map_root, hash_name(proof.author, proof.name)
     trace("name hash", name_hash)
     author = read_map(root, "author", proof.author, proof.author_proof, "12", trace)
+    registered = decode("Author", author) if author else None
+    approver = check_approver(root, registered, proof.approver_proof, trace)
     latest = read_map(root, "kv", name_hash, proof.latest, "12", trace)
     if latest:
         require(all(page.versions for page in proof.pages), "12", "a page has no version")
@@ -64,8 +87,8 @@ def check(file: Message, chain_id: bytes, trace: Trace) -> Named:
         require(len(proof.pages) == 1 and not proof.pages[0].versions, "12", "a name without a value has versions")
     versions: list[Version] = []
     for page, certified in zip(proof.pages, certificates):
-        lacks_body = any(not version.entry.body for version in page.versions)
-        require(bool(page.erased_kinds) == lacks_body, "12", "a page has erased_kinds exactly if it lacks a body")
+        lacks_value = any(not (version.entry.body or version.value) for version in page.versions)
+        require(bool(page.erased_kinds) == lacks_value, "12", "a page has erased_kinds exactly if it lacks a value")
         for version in page.versions:
             state = version.state
             if versions:
@@ -77,34 +100,78 @@ def check(file: Message, chain_id: bytes, trace: Trace) -> Named:
                 require(state.raw == latest, "12", "the first version is not the latest one")
             require(state.version > 0, "12", "there is no version 0")
             require((state.version == 1) != bool(state.previous), "12", "exactly version 1 has no previous")
+            is_approved = bool(state.approved_by)
+            require(is_approved == bool(approver), "12", "a version is approved exactly if its author has an approver")
             versions.append(check_version(version, page, certified.header, name_hash, trace))
     # What is to be said about the members of any page is said about the whole proof.
     first = certificates[0]._replace(
         detect_only=any(c.detect_only for c in certificates), restarted=any(c.restarted for c in certificates)
     )
-    if not author:
+    if not registered:
         return Named(None, versions, first)
-    registered = decode("Author", author)
-    return Named(registered.name, versions, first, author_revoked=not registered.public_key)
+    return Named(registered.name, versions, first, author_revoked=not registered.public_key, approver=approver)
+
+
+def check_approver(root: bytes, author: Message | None, proof: Message | None, trace: Trace) -> Approver | None:
+    """Step 3."""
+    approver_id = author.approver if author else b""
+    require(bool(proof) == bool(approver_id), "12", "a proof has an approver exactly if its author has one")
+    if not proof:
+        return None
+    record = read_map(root, "author", approver_id, proof, "12", trace)
+    if record is None:
+        raise InvalidProof("section 12: the approver is no author")
+    return Approver(approver_id, decode("Author", record).name)
+
+
+def check_entry(version: Message, header: Message, trace: Trace) -> Message:
+    """Step 5. Returns the envelope."""
+    state, entry = version.state, version.entry
+    which = f"version {state.version}"
+    entry_id = check_signed(entry, entry.body, header.chain_id, trace)
+    require(entry_id == state.entry_id, "12", f"{which} has another entry")
+    require(state.leaf_index < header.tree_size, "12", f"{which} is newer than the checkpoint of its page")
+    require(not entry.values, "12", f"the entry of {which} has values")
+    co_signers = [signature.public_key for signature in entry.signatures if signature.purpose == APPROVAL]
+    expected = [state.approved_by] if state.approved_by else []
+    require(co_signers == expected, "12", f"{which} does not have exactly the approval that its state names")
+    return decode("Envelope", entry.envelope)
+
+
+def find_encoded_value(version: Message, envelope: Message, name_hash: bytes, trace: Trace) -> bytes:
+    """Step 6. Returns the bytes of the NamedValue, or none if the proof lacks them."""
+    state = version.state
+    which = f"version {state.version}"
+    if not state.count:
+        is_about_name = (envelope.kind, envelope.subject) == (NAMED_VALUE, name_hash)
+        require(is_about_name, "12", f"{which} is no value of this name")
+        require(envelope.body_hash == state.commitment, "12", f"{which} has another entry")
+        require(not version.path and not version.value, "12", f"{which} has parts of a transaction")
+        return bytes(version.entry.body)
+    require(envelope.kind == TRANSACTION and state.count <= MAX_WRITES, "12", f"{which} is in no transaction")
+    require(not version.entry.body, "12", f"the transaction of {which} has its body")
+    leaf = hash_write(name_hash, state)
+    trace("write", leaf)
+    is_signed = is_in_tree(leaf, state.position, state.count, version.path, envelope.subject, blake3)
+    require(is_signed, "12", f"{which} is not among the writes of its transaction")
+    require(not version.value or blake3(version.value) == state.commitment, "12", f"{which} has another value")
+    return bytes(version.value)
 
 
 def check_version(version: Message, page: Message, header: Message, name_hash: bytes, trace: Trace) -> Version:
-    """Steps 4 to 6."""
-    state, entry = version.state, version.entry
-    which, envelope = f"version {state.version}", decode("Envelope", entry.envelope)
-    entry_id = check_signed(entry, entry.body, header.chain_id, trace)
-    is_same = (entry_id, envelope.body_hash) == (state.entry_id, state.commitment)
-    require(is_same, "12", f"{which} has another entry")
-    require(state.leaf_index < header.tree_size, "12", f"{which} is newer than the checkpoint of its page")
-    require((envelope.kind, envelope.subject) == (NAMED_VALUE, name_hash), "12", f"{which} is no value of this name")
-    require(len(entry.signatures) == 1, "12", f"{which} has an approval")
-    require(bool(version.erased) != bool(entry.body), "12", f"{which} needs either a body or a proof about its erasure")
-    if entry.body:
-        body = decode("NamedValue", entry.body)
-        require(body.version == state.version, "12", f"{which} has the body of another version")
-        return Version(state, envelope, "present", body.value)
-    require(envelope.visibility != PUBLIC, "12", f"{which} is public, but its body is missing")
-    by_id = read_map(header.map_root, "erased", entry_id, version.erased, "12", trace)
+    """Steps 5 to 8."""
+    state = version.state
+    which = f"version {state.version}"
+    envelope = check_entry(version, header, trace)
+    encoded = find_encoded_value(version, envelope, name_hash, trace)
+    require(bool(version.erased) != bool(encoded), "12", f"{which} needs either a value or a proof about its erasure")
+    if encoded:
+        named_value = decode("NamedValue", encoded)
+        require(named_value.version == state.version, "12", f"{which} has the value of another version")
+        return Version(state, envelope, "present", named_value.value)
+    require(is_restricted(state, envelope), "12", f"{which} is public, but its value is missing")
+    erasure_key = state.entry_id + (state.position.to_bytes(2, "big") if state.count else b"")
+    by_id = read_map(header.map_root, "erased", erasure_key, version.erased, "12", trace)
     by_kind = read_map(header.map_root, "erased kinds", b"", page.erased_kinds, "12", trace)
     erasures = [decode("ErasedState", by_id)] if by_id else []
     kinds = decode("ErasedKinds", by_kind or b"").kinds
@@ -129,6 +196,9 @@ def tell(proof: Message, named: Named) -> Iterator[str]:
         yield f"The author {proof.author.hex()} is {quoted(named.author_name)}."
     if named.author_revoked:
         yield "Its key is revoked, so nobody keeps its values up to date. A thief of the key may have put some of them."
+    if named.approver:
+        approver = f"{named.approver.id.hex()}, {quoted(named.approver.name)}"
+        yield f"Each of its versions needs the approval of the author {approver}."
     has = f"the latest version is {named.versions[0].state.version}" if named.versions else "there is no value"
     yield f"Under its name {quoted(proof.name)}, {has}."
     for version in named.versions:
@@ -149,9 +219,13 @@ def tell_version(version: Version) -> Iterator[str]:
     state, text = version.state, as_text(version.value)
     recorded = f"leaf {state.leaf_index} of the ledger's log, from {format_time(state.timestamp_ms)}"
     yield f"Version {state.version} is {recorded}, signed by the key {version.envelope.author.hex()}."
+    if state.count:
+        yield f"  It is at position {state.position} of a transaction, whose number of writes is {state.count}."
+    if state.approved_by:
+        yield f"  The approver co-signed it with the key {state.approved_by.hex()}."
     if version.value is not None:
         shown = f"the bytes {version.value.hex()}" if text is None else f"the text {quoted(text)}"
-        yield f"  Its {'public' if version.envelope.visibility == PUBLIC else 'restricted'} value is {shown}."
+        yield f"  Its {'public' if version.is_public else 'restricted'} value is {shown}."
     elif version.content == "erased":
         yield f"  Its value was erased by leaf {version.erased_at_leaf}."
     else:
@@ -178,11 +252,12 @@ def find_facts(file: Message, chain_id: bytes, trace: Trace) -> Facts:
     """The same with the keys of `cairn proof verify -o json`: the oldest version first, and the latest again on top."""
     named = check(file, chain_id, trace)
     versions = [version_facts(version) for version in reversed(named.versions)]
-    names = "value text is_public commitment entry_id leaf_index timestamp_ms signed_by erased_at_leaf"
+    names = "value text is_public commitment entry_id leaf_index position timestamp_ms signed_by approved_by"
     # Under an id that is nobody's, every name would be absent.
     absent = {
         "version": 0,
         "state": "no-author" if named.author_name is None else "absent",
+        "erased_at_leaf": None,
         **dict.fromkeys(names.split()),
     }
     lacks_value = any(version.value is None for version in named.versions)
@@ -192,6 +267,8 @@ def find_facts(file: Message, chain_id: bytes, trace: Trace) -> Facts:
         "author": file.kv.author.hex(),
         "author_name": named.author_name,
         "author_revoked": named.author_revoked,
+        "approver": named.approver.id.hex() if named.approver else None,
+        "approver_name": named.approver.name if named.approver else None,
         "name": file.kv.name,
         "versions": versions,
         "has_all_versions": named.has_all_versions,
@@ -207,28 +284,54 @@ def version_facts(version: Version) -> Facts:
         "state": version.content,
         "value": None if version.value is None else version.value.hex(),
         "text": as_text(version.value),
-        "is_public": version.envelope.visibility == PUBLIC,
+        "is_public": version.is_public,
         "commitment": state.commitment.hex(),
         "entry_id": state.entry_id.hex(),
         "leaf_index": state.leaf_index,
+        "position": state.position if state.count else None,
         "timestamp_ms": state.timestamp_ms,
         "signed_by": version.envelope.author.hex(),
+        "approved_by": state.approved_by.hex() or None,
         "erased_at_leaf": version.erased_at_leaf,
     }
 
 
-def entry_facts(body: bytes) -> Facts:
-    """What the receipt of a value shows. `body` is empty if the file lacks it."""
+def entry_facts(envelope: Message, body: bytes) -> Facts:
+    """What the receipt of a register write shows. `body` is empty if the file lacks it."""
+    standing = {"standing": "may-be-replaced", "remark": MAY_BE_REPLACED, "latest_version": None}
+    if envelope.kind == TRANSACTION:
+        return {"transaction": standing, "writes": transaction_writes(body)}
+    put = decode_body("NamedValue", body)
+    content = {"name": put and put.name, "version": put and put.version, "text": put and as_text(put.value)}
+    write = {
+        "name_hash": envelope.subject.hex(),
+        "position": None,
+        "is_public": envelope.visibility == PUBLIC,
+        "value": put and put.value.hex(),
+    }
+    return {"named_value": standing | content, "writes": [write | content]}
+
+
+def transaction_writes(body: bytes) -> list[Facts] | None:
+    """None: the writes are unknown. A receipt never has their names and values."""
+    transaction = decode_body("Transaction", body)
+    if transaction is None or not 1 <= len(transaction.writes) <= MAX_WRITES:
+        return None
+    return [
+        {
+            "name_hash": write.name_hash.hex(),
+            "position": position,
+            "version": write.version,
+            "is_public": not write.restricted,
+            **dict.fromkeys(("name", "value", "text")),
+        }
+        for position, write in enumerate(transaction.writes)
+    ]
+
+
+def decode_body(name: str, body: bytes) -> Message | None:
     try:
-        put = decode("NamedValue", body) if body else None
+        return decode(name, body) if body else None
     except InvalidProof:
         # The receipt is valid whatever its body says.
-        put = None
-    return {
-        "standing": "may-be-replaced",
-        "remark": MAY_BE_REPLACED,
-        "latest_version": None,
-        "name": put and put.name,
-        "version": put and put.version,
-        "text": put and as_text(put.value),
-    }
+        return None

@@ -75,7 +75,7 @@ def certified(author: bytes | None, state: bytes | None = None) -> tuple[Message
     entry = open_file(LATEST).kv.pages[0].versions[0].entry
     versions = [build("KvVersion", state=state, entry=entry.raw)] if state else []
     page = decode("KvPage", build("KvPage", versions=versions, checkpoint=ledger.certify(ledger.map.root)))
-    proof = Message(author=AUTHOR, name="a", author_proof=author_proof, latest=latest, pages=[page])
+    proof = Message(author=AUTHOR, name="a", author_proof=author_proof, latest=latest, pages=[page], approver_proof=None)
     return Message(genesis=ledger.genesis, kv=proof), ledger.chain_id
 
 
@@ -101,7 +101,7 @@ class MalformedTest(unittest.TestCase):
             raw = build("Envelope", **{name: value for name, value in fields.items() if name != "raw"})
             message = b"cairn v1 entry signature" + CHAIN_ID + (1).to_bytes(4, "big") + blake3(raw)
             signature = Message(public_key=AUTHOR, purpose=1, signature=sign(2, message))
-            entry = Message(envelope=raw, signatures=[signature], body=body)
+            entry = Message(envelope=raw, signatures=[signature], body=body, values=[])
             state = changed(published.state, entry_id=blake3(raw), commitment=blake3(body))
             header = Message(chain_id=CHAIN_ID, tree_size=100)
             version = changed(published, state=state, entry=entry)
