@@ -90,6 +90,11 @@ class FileTest(unittest.TestCase):
             with self.subTest(text=damaged[:40]), self.assertRaisesRegex(InvalidProof, "section 1"):
                 open_file(damaged)
 
+    def test_a_file_of_first_lines_is_rejected_in_one_pass(self) -> None:
+        """With one search for each line, this test would run for hours."""
+        with self.assertRaisesRegex(InvalidProof, "no text from BEGIN to END"):
+            open_file(b"-----BEGIN CAIRN PROOF-----\n" * 300_000)
+
     def test_text_of_others_cannot_move_the_cursor(self) -> None:
         self.assertEqual(visible("a\x1b[2J\r\u202eb"), "a[U+001B][2J[U+000D][U+202E]b")
         for text in ("三期\u3000安居房", "№ 3-1201", "葛\U000e0100城"):
