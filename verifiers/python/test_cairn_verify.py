@@ -98,6 +98,10 @@ class ReceiptTest(unittest.TestCase):
     def test_another_chain_id_is_rejected(self) -> None:
         self.assert_invalid(self.message, "section 2", bytes(32))
 
+    def test_an_oversized_genesis_is_rejected_before_it_is_hashed(self) -> None:
+        fields = {1: bytes((3 << 20) + 1), 2: open_file(self.text).receipt.raw}
+        self.assert_invalid(encode(fields), "larger than that of any ledger")
+
     def test_any_flipped_bit_is_rejected(self) -> None:
         for bit in random.Random(1).sample(range(8 * len(self.message)), FLIPS):
             flipped = bytearray(self.message)
@@ -209,6 +213,16 @@ class CommandLineTest(unittest.TestCase):
         status, out, err = self.run_main(str(RECEIPT), "--chain-id", "00" * 32)
         self.assertEqual((status, out), (1, ""))
         self.assertIn("section 2", err)
+
+    def test_a_huge_file_is_refused_without_being_read(self) -> None:
+        with tempfile.TemporaryDirectory() as directory:
+            huge = Path(directory, "recording.mp4")
+            with huge.open("wb") as file:
+                file.truncate(1 << 40)  # sparse, and more than any memory
+            for files in ([str(huge)], [str(RECEIPT), "--receipt", str(huge)]):
+                status, out, err = self.run_main(*files, "--chain-id", CHAIN_ID.hex())
+                self.assertEqual((status, out), (1, ""))
+                self.assertIn("recording.mp4 has more than 64 MiB", err)
 
     def test_wrong_command_line(self) -> None:
         chain_id = CHAIN_ID.hex()
