@@ -92,7 +92,7 @@ event_types! {
     RulesChanged "rules-changed" Notice "Another edition of the rules, or a region's rule, was set."
     AuthorChanged "author-changed" Notice "An author was registered, got another key, or was revoked."
     MandateChanged "mandate-changed" Notice "A mandate was granted or revoked."
-    BodiesErased "bodies-erased" Notice "Bodies of entries were erased."
+    BodiesErased "bodies-erased" Notice "Bodies of entries, or values in transactions, were erased."
     Resolved "resolved" Notice "What an earlier event reported has ended."
     Rollback "rollback" Critical "Members cosigned a block as the latest after they had certified a higher one."
     OrderNotRecognised "order-not-recognised" Warning "A region rejected an order of another region or ledger, or ended that."

@@ -84,13 +84,16 @@ impl ValueId {
             .as_chunks::<{ Self::LEN }>()
             .0
             .iter()
-            .map(|bytes| {
-                let [entry_id @ .., high, low] = *bytes;
-                ValueId {
-                    entry_id: Hash(entry_id),
-                    position: u16::from_be_bytes([high, low]),
-                }
-            })
+            .map(ValueId::from_bytes)
+    }
+
+    /// The inverse of [`ValueId::to_bytes`].
+    pub fn from_bytes(bytes: &[u8; Self::LEN]) -> ValueId {
+        let [entry_id @ .., high, low] = *bytes;
+        ValueId {
+            entry_id: Hash(entry_id),
+            position: u16::from_be_bytes([high, low]),
+        }
     }
 }
 

@@ -4,6 +4,7 @@ use cairn_audit::replay::{Replayer, Store as _};
 use cairn_client::failure::FailureKind;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::data::disclosure::is_served;
+use cairn_ledger::data::records::erased::has_restricted_values;
 use cairn_ledger::engine::apply;
 use cairn_ledger::governance::epochs::Epochs;
 use cairn_ledger::verify::blocks::Cursor;
@@ -149,8 +150,11 @@ fn move_tip(db: &Connection, blocks: &[Verified]) -> Result<()> {
     let is_replayed = |block: &&Verified| matches!(block.replay, Replay::Yes(_));
     let replayed = blocks.iter().rfind(is_replayed);
     let mut entries = blocks.iter().filter(is_replayed).flat_map(|it| &it.entries);
+    // A replayed block has all of its values.
     let has_restricted = entries.any(|entry| {
-        !entry.signed.body.is_empty() && !is_served(&entry.envelope, entry.outcome.rejected == 0)
+        let is_accepted = entry.outcome.rejected == 0;
+        has_restricted_values(&entry.envelope)
+            || (!entry.signed.body.is_empty() && !is_served(&entry.envelope, is_accepted))
     });
     db.execute(
         "UPDATE copy SET height = ?, log_path = ?, replayed_height = coalesce(?, replayed_height),

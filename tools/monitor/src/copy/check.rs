@@ -15,8 +15,8 @@ use serde_json::Value;
 use super::error::{CopyError, Result};
 use super::migrate::WITH_TEXTS;
 use super::read::{Tip, decode};
-use super::rows;
 use super::state::DiskState;
+use super::{rows, writes};
 use crate::feed::body_json;
 
 fn require(holds: bool, what: impl FnOnce() -> String) -> Result<()> {
@@ -69,7 +69,7 @@ fn blocks(db: &Connection, chain: &Chain, tip: &Tip) -> Result<()> {
     let mut cursor = cursor.map_err(|error| CopyError::damaged("the genesis", error))?;
     let mut blocks = db.prepare("SELECT height, header, hash, time FROM blocks ORDER BY height")?;
     let mut records = db.prepare(
-        "SELECT signed, body_bytes, leaf, reason, id, kind, author, author_key, approvers, subject, body
+        "SELECT signed, body_bytes, leaf, reason, id, kind, author, author_key, approvers, subject, body, number
         FROM records WHERE height = ? ORDER BY number",
     )?;
     let version: u32 = db.query_row("PRAGMA user_version", [], |row| row.get(0))?;
@@ -80,11 +80,15 @@ fn blocks(db: &Connection, chain: &Chain, tip: &Tip) -> Result<()> {
         let (mut entries, mut outcomes, mut shown) = (Vec::new(), Vec::new(), Vec::new());
         let mut rows = records.query([height])?;
         while let Some(row) = rows.next()? {
-            let (entry, outcome) = recorded(&at, row)?;
+            let (mut entry, outcome) = recorded(&at, row)?;
+            let record: i64 = row.get(11)?;
+            if row.get::<_, String>(5)? == words::kind_word(v1::EntryKind::Transaction) {
+                entry.values = writes::values(db, record)?;
+            }
             entries.push(entry);
             outcomes.push(outcome);
             let columns = (4..=10).map(|column| row.get::<_, Option<String>>(column));
-            shown.push(columns.collect::<rusqlite::Result<Vec<_>>>()?);
+            shown.push((record, columns.collect::<rusqlite::Result<Vec<_>>>()?));
         }
         if height > 0 {
             let block = v1::Block {
@@ -98,7 +102,7 @@ fn blocks(db: &Connection, chain: &Chain, tip: &Tip) -> Result<()> {
             let verified = cursor
                 .advance(&block)
                 .map_err(|it| CopyError::damaged(&at, it))?;
-            for (entry, shown) in verified.iter().zip(shown) {
+            for (entry, (record, shown)) in verified.iter().zip(shown) {
                 let (mut shown, mut expected) = (shown, columns(db, entry)?);
                 let bodies = (shown.pop().flatten(), expected.pop().flatten());
                 let is_same_body = match &bodies {
@@ -111,7 +115,9 @@ fn blocks(db: &Connection, chain: &Chain, tip: &Tip) -> Result<()> {
                     (Some(stored), Some(now)) => is_same_body(entry.envelope.kind(), stored, now),
                     (stored, now) => stored == now,
                 };
-                require(shown == expected && is_same_body, || {
+                let has_its_writes = entry.envelope.kind() != v1::EntryKind::Transaction
+                    || (!entry.signed.body.is_empty() && writes::are_intact(db, record, entry)?);
+                require(shown == expected && is_same_body && has_its_writes, || {
                     format!("the row of entry {} is not what the entry says", entry.id)
                 })?;
             }

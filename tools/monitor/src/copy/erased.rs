@@ -1,4 +1,4 @@
-//! Removes erased bodies from the copy's files.
+//! Removes erased bodies, and erased values of transactions, from the copy's files.
 //!
 //! SQLite overwrites a deleted value, but leaves fragments where it has moved rows between pages. So bodies are in
 //! tables whose rows are only appended and shortened, which moves none. Older versions of a page stay in the
@@ -8,10 +8,11 @@
 use std::time::Duration;
 
 use cairn_json::words::kind_word;
-use cairn_ledger::apps::health_codes::code::erasures::{Position, covers};
+use cairn_ledger::apps::health_codes::code::erasures::{Position, ValueId, covers, covers_values};
+use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use prost::Message as _;
-use rusqlite::{Connection, params};
+use rusqlite::{Connection, ToSql, params};
 
 use super::error::{CopyError, Result};
 
@@ -23,25 +24,76 @@ pub(super) const SCHEMA: &str = "
     CREATE TABLE IF NOT EXISTS unpurged AS
     SELECT id, FALSE AS is_vacuumed FROM records WHERE body_status = 'erased'";
 
-/// Removes the body of the entry `id` from its row, if it has one.
-pub(super) fn erase(db: &Connection, id: &str) -> Result<()> {
+/// Removes what an accepted erasure covers from its rows. The tables must be as of that erasure.
+pub(super) fn apply(db: &Connection, erasure: &v1::BodyErasure) -> Result<()> {
+    for id in erasure.entry_ids.as_chunks::<32>().0 {
+        erase_body(db, &hex::encode(id))?;
+        // The id of a transaction stands for its only write.
+        let only_value = ValueId {
+            entry_id: Hash(*id),
+            position: 0,
+        };
+        erase_value(db, only_value)?;
+    }
+    for id in ValueId::listed_in(erasure) {
+        erase_value(db, id)?;
+    }
+    if erasure.kind != 0 {
+        let erased = v1::ErasedKind {
+            kind: erasure.kind,
+            through_height: erasure.through_height,
+            ..Default::default()
+        };
+        erase_kind(db, &erased)?;
+        if covers_values(&erased, Position::Height(erased.through_height)) {
+            let covered = "record IN (SELECT number FROM records
+                WHERE visibility = 'restricted' AND kind = 'transaction' AND height <= ?)";
+            erase_values(db, covered, &[&erased.through_height])?;
+        }
+    }
+    Ok(())
+}
+
+fn erase_value(db: &Connection, id: ValueId) -> Result<()> {
+    let named = "record = (SELECT number FROM records WHERE id = ? AND visibility = 'restricted') AND position = ?";
+    erase_values(db, named, &[&id.entry_id.to_string(), &id.position])
+}
+
+/// Removes the restricted values of the writes that meet `condition`. What is left of such a row is short, so it
+/// never grows on its page, and no `VACUUM` is needed.
+fn erase_values(db: &Connection, condition: &str, parameters: &[&dyn ToSql]) -> Result<()> {
+    let writes = format!("{condition} AND visibility = 'restricted' AND body_status != 'erased'");
+    let note = format!(
+        "INSERT INTO unpurged SELECT entry, TRUE FROM cairn_writes WHERE {writes} AND body_bytes NOT NULL LIMIT 1"
+    );
+    let erase = format!(
+        "UPDATE cairn_writes SET body = NULL, body_bytes = NULL, body_status = 'erased' WHERE {writes}"
+    );
+    for statement in [note, erase] {
+        db.prepare_cached(&statement)?.execute(parameters)?;
+    }
+    Ok(())
+}
+
+/// Removes the body of the entry `id` from its row, if it has one. The body of a transaction is public.
+fn erase_body(db: &Connection, id: &str) -> Result<()> {
     // A long row keeps at least 1,003 bytes on its page. If more are left without the body, which takes three
     // approvals, the row may grow there and move its neighbours.
     let note = "INSERT INTO unpurged
         SELECT id, length(signed) + length(approvers) < 640
             OR length(signed) + length(approvers) + length(body_bytes) + coalesce(octet_length(body), 0) < 7500
         FROM records
-        WHERE id = ? AND visibility = 'restricted' AND body_bytes NOT NULL";
+        WHERE id = ? AND visibility = 'restricted' AND kind != 'transaction' AND body_bytes NOT NULL";
     let erase = "UPDATE records SET body = NULL, body_bytes = NULL, body_status = 'erased'
-        WHERE id = ? AND visibility = 'restricted'";
+        WHERE id = ? AND visibility = 'restricted' AND kind != 'transaction'";
     for statement in [note, erase] {
         db.prepare_cached(statement)?.execute([id])?;
     }
     Ok(())
 }
 
-/// Removes the bodies that an erasure of a kind covers from their rows. The tables must be as of that erasure.
-pub(super) fn erase_kind(db: &Connection, erased: &v1::ErasedKind) -> Result<()> {
+/// Removes the bodies that an erasure of a kind covers from their rows.
+fn erase_kind(db: &Connection, erased: &v1::ErasedKind) -> Result<()> {
     let mut select = db.prepare_cached(
         "SELECT number, id, height, signed, leaf NOT NULL AND NOT EXISTS
             (SELECT 1 FROM orders o WHERE o.id = r.subject AND took_effect_at NOT NULL)
@@ -64,7 +116,7 @@ pub(super) fn erase_kind(db: &Connection, erased: &v1::ErasedKind) -> Result<()>
                 .map_err(|error| CopyError::damaged(&id, error))?;
             let is_awaited = || Ok::<_, CopyError>(is_awaited);
             if covers(erased, &envelope, Position::Height(height), is_awaited)? {
-                erase(db, &id)?;
+                erase_body(db, &id)?;
             }
         }
     }

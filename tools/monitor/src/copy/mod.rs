@@ -7,6 +7,7 @@
 //! | `append` | replays a batch and writes it, in one transaction |
 //! | `acts` | the tables and events that follow from entries |
 //! | `rows` | the rows of blocks, entries, members and authors |
+//! | `writes` | the rows of the writes in transactions |
 //! | `read` | the last block, earlier ones, and lotteries |
 //! | `dropped` | what a restart drops |
 //! | `outbox` | events, and which outputs have got them |
@@ -16,7 +17,7 @@
 //! | `space` | how large a node's state may be |
 //! | `migrate` | copies of earlier releases |
 //! | `added` | tables that those copies lack |
-//! | `erased` | removes erased bodies from the files |
+//! | `erased` | removes erased bodies and values from the files |
 //! | `error` | failures |
 
 mod acts;
@@ -35,6 +36,7 @@ pub(crate) mod read;
 mod rows;
 pub(crate) mod space;
 mod state;
+mod writes;
 
 use std::fs::File;
 use std::path::{Path, PathBuf};
@@ -60,6 +62,7 @@ const CAUGHT_UP: &str = "
     CREATE INDEX IF NOT EXISTS records_by_id ON records (id);
     CREATE INDEX IF NOT EXISTS records_by_author ON records (author);
     CREATE INDEX IF NOT EXISTS records_by_subject ON records (subject);
+    CREATE INDEX IF NOT EXISTS cairn_writes_by_name_hash ON cairn_writes (name_hash);
     PRAGMA wal_autocheckpoint = 1000;";
 
 /// An open copy. Its work is done on a thread of its own, in the order of the calls.

@@ -12,7 +12,7 @@ use rusqlite::{Connection, OpenFlags, TransactionBehavior};
 
 use super::error::{CopyError, Result};
 use super::migrate::{self, FIRST_VERSION, VERSION};
-use super::{acts, append, check, erased, gaps, public_check, read, state};
+use super::{acts, append, check, erased, gaps, public_check, read, state, writes};
 
 /// SQLite's `application_id`, which is at byte 68 of the file.
 const APPLICATION_ID: [u8; 4] = *b"CRNM";
@@ -90,6 +90,7 @@ pub(super) fn create(path: &Path, chain: &Chain) -> Result<()> {
         state::PAGE_SIZE
     ))?;
     create_tables(&db)?;
+    writes::create(&db)?;
     append::genesis(&db, chain)?;
     db.execute_batch("COMMIT; PRAGMA journal_mode = WAL;")?;
     db.close().map_err(|(_, error)| error)?;
@@ -120,6 +121,7 @@ pub(super) fn open(path: &Path, pin: &Hash, checks_all: bool) -> Result<(Chain, 
     ] {
         db.execute_batch(added)?;
     }
+    writes::create(&db)?;
     acts::CODE_ENDS.create(&db)?;
     migrate::from(&db, version)?;
     acts::create_appeals(&db)?;

@@ -91,10 +91,11 @@ pub(crate) fn header(db: &Connection, height: u64) -> Result<(v1::Header, Hash)>
     Ok((decode("a header", bytes)?, hash))
 }
 
-/// Whether a node has withheld a restricted body that was not erased.
+/// Whether a node has withheld a restricted body or value that was not erased.
 pub(crate) fn has_withheld(db: &Connection) -> Result<bool> {
     let mut withheld = db.prepare_cached(
-        "SELECT 1 FROM records WHERE visibility = 'restricted' AND body_status = 'withheld'",
+        "SELECT 1 FROM records WHERE visibility = 'restricted' AND body_status = 'withheld'
+        UNION ALL SELECT 1 FROM cairn_writes WHERE body_status = 'withheld'",
     )?;
     Ok(withheld.exists([])?)
 }

@@ -9,6 +9,7 @@ use cairn_proto::v1::{self, SignaturePurpose};
 use rusqlite::{Connection, OptionalExtension as _, params};
 
 use super::error::{CopyError, Result};
+use super::writes;
 
 /// The prefix of the names of `RejectReason`, which the copy leaves out.
 pub(super) const REASON_PREFIX: &str = "REJECT_REASON_";
@@ -104,13 +105,14 @@ pub(super) fn add_entry(
         None => "undecoded",
     };
     let signed = v1::SignedEntry {
-        body: bytes::Bytes::new(),
-        ..entry.signed.clone()
+        envelope: entry.signed.envelope.clone(),
+        signatures: entry.signed.signatures.clone(),
+        ..Default::default()
     };
     let mut insert = db.prepare_cached(
         "INSERT INTO records VALUES (NULL, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
     )?;
-    insert.execute(params![
+    let record = insert.insert(params![
         entry.id.to_string(),
         height,
         (entry.outcome.rejected == 0).then_some(entry.outcome.leaf_index),
@@ -126,6 +128,9 @@ pub(super) fn add_entry(
         json,
         (!body.is_empty()).then_some(&body[..]),
     ])?;
+    if envelope.kind() == v1::EntryKind::Transaction {
+        writes::add(db, record, entry)?;
+    }
     Ok(())
 }
 

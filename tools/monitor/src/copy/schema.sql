@@ -1,4 +1,4 @@
--- The tables of a copy. docs/monitor.md describes those that people query.
+-- The tables of a copy; writes.sql has the views of entries. docs/monitor.md describes those that people query.
 
 CREATE TABLE copy (
     chain_id TEXT NOT NULL,
@@ -146,24 +146,6 @@ CREATE TABLE conditions (name TEXT PRIMARY KEY, event TEXT NOT NULL) STRICT;
 
 -- The last event that each output has got.
 CREATE TABLE deliveries (output TEXT PRIMARY KEY, number INTEGER NOT NULL) STRICT;
-
-CREATE VIEW all_entries AS
-SELECT r.number, r.leaf, r.reason, r.id, r.height, b.time, b.certified_by, r.kind,
-    r.author, a.name AS author_name, r.author_key, r.approvers,
-    (SELECT group_concat(coalesce(n.name, j.value), '; ')
-        FROM json_each(r.approvers) j LEFT JOIN authors n ON n.id = j.value) AS approver_names,
-    r.subject, r.visibility, r.body_status, r.body
-FROM records r JOIN blocks b USING (height) LEFT JOIN authors a ON a.id = r.author;
-
-CREATE VIEW entries AS
-SELECT leaf, id, height, time, certified_by, kind, author, author_name, author_key, approvers,
-    approver_names, subject, visibility, body_status, body
-FROM all_entries WHERE reason IS NULL;
-
-CREATE VIEW rejected_entries AS
-SELECT reason, id, height, time, certified_by, kind, author, author_name, author_key, approvers,
-    approver_names, subject, visibility, body_status, body
-FROM all_entries WHERE reason IS NOT NULL;
 
 CREATE VIEW approvals AS
 SELECT r.id AS entry, j.value AS approver, a.name AS approver_name

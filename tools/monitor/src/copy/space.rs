@@ -4,6 +4,7 @@ use std::env;
 use std::path::{Path, PathBuf};
 
 use cairn_client::failure::Failure;
+use cairn_ledger::apps::kv::MAX_VALUE;
 use cairn_proto::v1;
 use rusqlite::Connection;
 
@@ -15,6 +16,8 @@ use super::read::decode;
 const STATE_PER_BLOCKS: u64 = 32;
 /// For the blocks that the node has beyond the copy.
 const NEWER_BLOCKS_BYTES: u64 = 32 << 20;
+/// The length of a withheld value is unknown. This is the longest one, with its name and padding.
+const WITHHELD_VALUE_BYTES: u64 = MAX_VALUE as u64 + 2_048;
 /// The temporary file is somewhat larger than its records.
 const TEMPORARY_SHARE: u64 = 2;
 /// The temporary file, the write-ahead log and the copy may all have the state at once, on one disk.
@@ -58,8 +61,10 @@ impl Limit {
             let envelope: v1::Envelope = decode("an envelope", signed.envelope.to_vec())?;
             blocks += envelope.body_len;
         }
+        let withheld = "SELECT count(*) FROM cairn_writes WHERE body_status = 'withheld'";
+        let withheld: u64 = db.query_row(withheld, [], |row| row.get(0))?;
         let of_ledger = Limit {
-            bytes: STATE_PER_BLOCKS * blocks + NEWER_BLOCKS_BYTES,
+            bytes: STATE_PER_BLOCKS * blocks + withheld * WITHHELD_VALUE_BYTES + NEWER_BLOCKS_BYTES,
             why: "that the ledger's blocks can lead to".to_owned(),
         };
         let of_disk = Limit {

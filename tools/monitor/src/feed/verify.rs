@@ -6,6 +6,7 @@ use cairn_client::failure::Failure;
 use cairn_client::session::uncertified;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::data::admission;
+use cairn_ledger::data::records::erased::has_restricted_body;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::engine::apply::Proposal;
 use cairn_ledger::engine::kinds;
@@ -178,10 +179,8 @@ fn verify_block(
 }
 
 fn lacks_public_body(entry: &BlockEntry) -> bool {
-    match entry.envelope.visibility() {
-        v1::Visibility::Public => entry.envelope.body_len > 0 && entry.signed.body.is_empty(),
-        _ => false,
-    }
+    let envelope = &entry.envelope;
+    envelope.body_len > 0 && entry.signed.body.is_empty() && !has_restricted_body(envelope)
 }
 
 /// Describes the first entry that its author did not sign, or that has an invalid approval.

@@ -1,6 +1,8 @@
 //! Changes of members, rules, authors and mandates, and the erasure of bodies.
 
 use cairn_client::text::many;
+use cairn_ledger::data::records::erased::ValueId;
+use cairn_ledger::edition::TRANSACTIONS;
 use cairn_ledger::governance::epochs::Epochs;
 use cairn_proto::v1::{self, EntryKind};
 use rusqlite::params;
@@ -8,7 +10,7 @@ use serde_json::json;
 
 use super::act::{Act, Reporter};
 use crate::copy::error::Result;
-use crate::copy::rows;
+use crate::copy::{erased, rows};
 use crate::event::EventType;
 use crate::feed::Authors;
 
@@ -178,36 +180,42 @@ fn set_key(act: &Act<'_>, key: Option<String>) -> Result<()> {
     Ok(())
 }
 
-/// Removes the bodies from their rows. The replay removes them from its state.
+/// Removes the bodies and values from their rows. The replay removes them from its state.
 pub(super) fn erasure(act: &Act<'_>) -> Result<()> {
     let erasure = act.body::<v1::BodyErasure>().unwrap_or_default();
     super::appeals::report_open_cases(act, &erasure)?;
-    for id in erasure.entry_ids.chunks(32) {
-        crate::copy::erased::erase(act.db(), &hex::encode(id))?;
-    }
-    if erasure.kind != 0 {
-        let erased = v1::ErasedKind {
-            kind: erasure.kind,
-            through_height: erasure.through_height,
-            ..Default::default()
-        };
-        crate::copy::erased::erase_kind(act.db(), &erased)?;
-    }
-    let message = match act.is_public() {
-        true if erasure.kind != 0 => format!(
-            "the restricted bodies of the kind {} were erased up to block {}; legal basis: {}",
-            cairn_json::words::kind_word(erasure.kind()),
-            erasure.through_height,
-            erasure.legal_basis
-        ),
-        true => {
-            let entries = many(erasure.entry_ids.len() as u64 / 32, "entry");
-            format!(
-                "the bodies of {entries} were erased; legal basis: {}",
-                erasure.legal_basis
-            )
-        }
-        false => "bodies of entries were erased".to_owned(),
+    erased::apply(act.db(), &erasure)?;
+    let message = if act.is_public() {
+        let what = describe_erasure(&erasure, act.header);
+        format!("{what}; legal basis: {}", erasure.legal_basis)
+    } else {
+        "bodies of entries were erased".to_owned()
     };
     act.report_with_body(EventType::BodiesErased, message)
+}
+
+fn describe_erasure(erasure: &v1::BodyErasure, header: &v1::Header) -> String {
+    if erasure.kind != 0 {
+        let has_transactions =
+            erasure.kind() == EntryKind::NamedValue && TRANSACTIONS.is_in(header.rules_version);
+        let values = if has_transactions {
+            ", and the restricted values in transactions,"
+        } else {
+            ""
+        };
+        return format!(
+            "the restricted bodies of the kind {}{values} were erased up to block {}",
+            cairn_json::words::kind_word(erasure.kind()),
+            erasure.through_height
+        );
+    }
+    let entries = many(erasure.entry_ids.len() as u64 / 32, "entry");
+    let value_count = ValueId::listed_in(erasure).count() as u64;
+    let values = many(value_count, "value");
+    match (erasure.entry_ids.len(), value_count) {
+        (_, 0) => format!("the bodies of {entries} were erased"),
+        (0, 1) => "1 value in a transaction was erased".to_owned(),
+        (0, _) => format!("{values} in transactions were erased"),
+        _ => format!("the bodies of {entries}, and {values} in transactions, were erased"),
+    }
 }
