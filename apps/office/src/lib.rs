@@ -17,7 +17,7 @@
 //! | | `gate` | trust files and policies, with which gates verify passes; a running gate |
 //! | registers | `kv` | lists of values under names, and listings of a register |
 //! | all three | `inbox` | drafts and tags that travel through the nodes |
-//! | | `erasure` | the erasure of the bodies of a kind |
+//! | | `erasure` | the erasure of the bodies of a kind, or of single versions in a register |
 //! | | `files` | files that the applications share |
 //! | | `print` | sheets and QR codes |
 

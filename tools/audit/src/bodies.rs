@@ -1,7 +1,7 @@
-//! Provides bodies for a replay that nodes no longer have, from a folder.
+//! Provides bodies and values for a replay that nodes no longer have, from a folder.
 //!
-//! A body is used only if it matches the signed hash, so its source need not be trusted. A block
-//! with a missing body cannot be replayed.
+//! A file is used only if it matches the signed hash, so its source need not be trusted. A block
+//! with a missing body or value cannot be replayed.
 
 use std::io::ErrorKind;
 use std::path::PathBuf;
@@ -10,7 +10,8 @@ use bytes::Bytes;
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
-use cairn_ledger::apps::health_codes::code::erasures::Position;
+use cairn_ledger::apps::health_codes::code::erasures::{Position, ValueId};
+use cairn_ledger::data::transaction;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash;
 use cairn_proto::v1;
@@ -25,62 +26,97 @@ pub struct Bodies {
 
 impl Bodies {
     /// Uses a folder with one file per body. A file's name is the entry's id, as written by `cairn
-    /// entry get ID --body-out ID`.
+    /// entry get ID --body-out ID`. A value of a transaction has the name `ID.POSITION`.
     pub fn new(folder: Option<PathBuf>) -> Self {
         Self { folder }
     }
 
-    /// Adds missing bodies to a block. Fails with the reason if one cannot be found.
+    /// Adds missing bodies and values to a block. Fails with the reason if one cannot be found.
     pub async fn complete(&self, session: &Session, block: &mut v1::Block) -> Result<(), Failure> {
         let Some(proposal) = &mut block.proposal else {
             return Ok(());
         };
+        let invalid = |error: canonical::CanonicalError| Failure::invalid_proof(error.to_string());
+        let position = || {
+            let header = canonical::decode::<v1::Header>(&block.header);
+            header.map(|header| Position::Height(header.height))
+        };
         for (at, entry) in proposal.entries.iter_mut().enumerate() {
-            let envelope = canonical::decode::<v1::Envelope>(&entry.envelope)
-                .map_err(|error| Failure::invalid_proof(error.to_string()))?;
-            if envelope.body_len == 0 || !entry.body.is_empty() {
-                continue;
-            }
-            let id = hash::plain(&entry.envelope);
-            match self.saved(&id, &envelope)? {
-                Some(body) => entry.body = body,
-                None => {
-                    let header = canonical::decode::<v1::Header>(&block.header).ok();
-                    let recorded = header.zip(block.outcomes.get(at));
-                    let recorded = recorded.map(|(header, outcome)| {
-                        (Position::Height(header.height), outcome.rejected == 0)
-                    });
+            let envelope = canonical::decode::<v1::Envelope>(&entry.envelope).map_err(invalid)?;
+            if envelope.body_len > 0 && entry.body.is_empty() {
+                let id = hash::plain(&entry.envelope);
+                let Some(body) = self.saved(&id.to_string(), &envelope.body_hash)? else {
+                    let is_accepted = block.outcomes.get(at).map(|outcome| outcome.rejected == 0);
+                    let recorded = position().ok().zip(is_accepted);
                     let missing = Missing::find(session, &id, &envelope, recorded).await?;
-                    return Err(missing_body(&id, missing));
-                }
+                    return Err(unavailable(&format!("the body of entry {id}"), missing));
+                };
+                entry.body = body;
+            }
+            if envelope.kind() == v1::EntryKind::Transaction {
+                let position = position().map_err(invalid)?;
+                self.complete_values(session, &envelope, entry, position)
+                    .await?;
             }
         }
         Ok(())
     }
 
-    /// Reads an entry's body from the folder, if it is there.
-    fn saved(&self, id: &hash::Hash, envelope: &v1::Envelope) -> Result<Option<Bytes>, Failure> {
+    async fn complete_values(
+        &self,
+        session: &Session,
+        envelope: &v1::Envelope,
+        entry: &mut v1::SignedEntry,
+        recorded_at: Position,
+    ) -> Result<(), Failure> {
+        let entry_id = hash::plain(&entry.envelope);
+        let invalid =
+            |why: String| Failure::invalid_proof(format!("transaction {entry_id}: {why}"));
+        // Only the signed body says which values a node may withhold.
+        if hash::plain(&entry.body).0[..] != envelope.body_hash {
+            return Err(invalid("the node sent another body".to_owned()));
+        }
+        let writes = transaction::check_served(envelope, &entry.body, &entry.values)
+            .and_then(|()| transaction::writes(&entry.body))
+            .map_err(|error| invalid(error.to_string()))?;
+        for (position, (write, value)) in (0..).zip(writes.iter().zip(&mut entry.values)) {
+            if !value.is_empty() {
+                continue;
+            }
+            let Some(saved) = self.saved(&format!("{entry_id}.{position}"), &write.commitment)?
+            else {
+                let id = ValueId { entry_id, position };
+                let missing = Missing::of_value(session, id, recorded_at).await?;
+                let what = format!("the value at position {position} of transaction {entry_id}");
+                return Err(unavailable(&what, missing));
+            };
+            *value = saved;
+        }
+        Ok(())
+    }
+
+    /// Reads a body or a value from the folder, if it is there.
+    fn saved(&self, file_name: &str, signed_hash: &[u8]) -> Result<Option<Bytes>, Failure> {
         let Some(folder) = &self.folder else {
             return Ok(None);
         };
-        let path = folder.join(id.to_string());
+        let path = folder.join(file_name);
         let name = path.display();
         let body = match cairn_client::file::own_file::read(&path) {
             Ok(body) => body,
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
             Err(error) => return Err(Failure::failed(format!("cannot read {name}: {error}"))),
         };
-        if hash::plain(&body).0[..] != envelope.body_hash[..] {
-            let message = format!("{name} is not the signed body of entry {id}");
+        if hash::plain(&body).0[..] != *signed_hash {
+            let message = format!("{name} is not the signed body of entry {file_name}");
             return Err(Failure::failed(message));
         }
         Ok(Some(body.into()))
     }
 }
 
-fn missing_body(id: &hash::Hash, missing: Missing) -> Failure {
-    let what = format!("cannot be replayed without the body of entry {id}");
-    let failure = Failure::from(missing).during(&what);
+fn unavailable(what: &str, missing: Missing) -> Failure {
+    let failure = Failure::from(missing).during(&format!("cannot be replayed without {what}"));
     match missing {
         Missing::Withheld | Missing::NotSent => failure,
         Missing::Erased(_) => failure.because(Cause::Erased),
@@ -95,31 +131,26 @@ mod tests {
     #[test]
     fn a_kept_body_is_taken_only_if_it_is_the_one_that_was_signed() {
         let folder = tempfile::tempdir().unwrap();
-        let id = hash::plain(b"an envelope");
-        let envelope = v1::Envelope {
-            body_hash: hash::plain(b"a body").to_bytes(),
-            body_len: 6,
-            ..Default::default()
-        };
+        let id = hash::plain(b"an envelope").to_string();
+        let signed_hash = hash::plain(b"a body").0;
         let bodies = Bodies::new(Some(folder.path().to_owned()));
-        assert_eq!(bodies.saved(&id, &envelope).unwrap(), None);
-        assert_eq!(Bodies::new(None).saved(&id, &envelope).unwrap(), None);
-        let path = folder.path().join(id.to_string());
+        assert_eq!(bodies.saved(&id, &signed_hash).unwrap(), None);
+        assert_eq!(Bodies::new(None).saved(&id, &signed_hash).unwrap(), None);
+        let path = folder.path().join(&id);
         std::fs::write(&path, b"a body").unwrap();
-        let saved = bodies.saved(&id, &envelope).unwrap().unwrap();
+        let saved = bodies.saved(&id, &signed_hash).unwrap().unwrap();
         assert_eq!(saved, Bytes::from_static(b"a body"));
         std::fs::write(&path, b"another").unwrap();
-        let rejected = bodies.saved(&id, &envelope).unwrap_err();
+        let rejected = bodies.saved(&id, &signed_hash).unwrap_err();
         assert!(rejected.to_string().contains("is not the signed body"));
     }
 
     #[test]
     fn an_erased_body_is_told_from_one_that_is_withheld() {
-        let id = hash::plain(b"an envelope");
-        let erased = missing_body(&id, Missing::Erased(77));
+        let erased = unavailable("a body", Missing::Erased(77));
         assert!(erased.to_string().contains("erased by leaf 77"));
         assert_eq!(erased.cause(), Some(&Cause::Erased));
-        let withheld = missing_body(&id, Missing::Withheld);
+        let withheld = unavailable("a body", Missing::Withheld);
         assert_eq!(withheld.cause(), Some(&Cause::Withheld));
     }
 }

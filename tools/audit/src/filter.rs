@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 use cairn_client::author_search::AuthorKey;
+use cairn_ledger::apps::kv::recorded::{self, RecordedWrite};
 use cairn_ledger::apps::spelling::name as spelling;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify::blocks::BlockEntry;
@@ -24,9 +25,10 @@ pub struct Filter {
     pub approvers: Vec<AuthorKey>,
     /// One of these is the author, or approved the entry.
     pub signers: Vec<AuthorKey>,
-    /// The entry has one of these kinds.
+    /// The entry has one of these kinds. `NamedValue` also stands for transactions, which hold later versions.
     pub kinds: Vec<EntryKind>,
-    /// The entry is about this, or has this id: the id of a lottery or an order is that of its first entry.
+    /// The entry is about this, or has this id: the id of a lottery or an order is that of its first entry. A
+    /// transaction is also about each name hash that it writes.
     pub subject: Option<Hash>,
     /// Whether the rules accepted the entry.
     pub outcomes: Outcomes,
@@ -76,10 +78,21 @@ pub struct Found {
     pub envelope: v1::Envelope,
     /// The body. None if it is restricted, erased, or was not sent.
     pub body: Option<Bytes>,
+    /// The values of a transaction. Those that are withheld or erased are empty.
+    pub values: Vec<Bytes>,
     /// The author.
     pub author: Signer,
     /// Those who approved it. Of a rejected entry, a node can leave some out.
     pub approvers: Vec<Signer>,
+}
+
+impl Found {
+    /// Its writes to a register. Other kinds of entry have none.
+    pub fn writes(&self) -> Vec<RecordedWrite> {
+        let body = self.body.clone().unwrap_or_default();
+        // A search returns no transaction without its body.
+        recorded::writes(&self.envelope, &body, &self.values).unwrap_or_default()
+    }
 }
 
 impl Filter {
@@ -87,6 +100,15 @@ impl Filter {
     /// so it does not if such entries are selected by their approvers.
     pub fn is_provable(&self) -> bool {
         self.outcomes == Outcomes::Accepted || self.approvers.is_empty() && self.signers.is_empty()
+    }
+
+    /// Adds the other kinds that write to registers in a log of this edition, if values under names are wanted.
+    pub(crate) fn cover_registers(&mut self, edition: u32) {
+        if self.kinds.contains(&EntryKind::NamedValue) {
+            self.kinds.extend(recorded::kinds_in(edition));
+            self.kinds.sort_unstable();
+            self.kinds.dedup();
+        }
     }
 
     /// All authors that the filter names.
@@ -97,8 +119,15 @@ impl Filter {
 
     /// The conditions that need no names. `leaves_before` is the size of the log before the entry.
     pub(super) fn admits(&self, entry: &BlockEntry, time_ms: u64, leaves_before: u64) -> bool {
-        let is_about =
-            |subject: Hash| entry.id == subject || entry.envelope.subject == subject.0[..];
+        let is_about = |subject: Hash| {
+            let writes = || recorded::writes(&entry.envelope, &entry.signed.body, &[]);
+            entry.id == subject
+                || entry.envelope.subject == subject.0[..]
+                || writes()
+                    .iter()
+                    .flatten()
+                    .any(|write| write.name_hash == subject)
+        };
         let outcome = match entry.outcome.rejected {
             0 => Outcomes::Accepted,
             _ => Outcomes::Rejected,

@@ -8,10 +8,10 @@
 //! | topic | module | content |
 //! |---|---|---|
 //! | entries | `search` | finds entries, with a `filter`, a `scan` of the blocks and the names of their `signers` |
-//! | | `missing` | explains why a node returned an entry without its body |
+//! | | `missing` | explains why a node omitted a body or a value |
 //! | authors | `authors`, `namesakes` | lists who may sign; finds an author by name |
 //! | applications | `code`, `lottery` | proven facts about health codes and lotteries |
-//! | | `values` | proves whether the value in an entry still holds |
+//! | | `values` | proves whether the values in an entry still hold |
 //! | rules | `replay` | computes every block again, with erased `bodies` from a directory |
 //! | transparency | `tlog` | a copy of the log for other tools |
 //! | | `equivocations` | proofs that a member cosigned two headers of one height |

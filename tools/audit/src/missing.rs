@@ -1,4 +1,4 @@
-//! Explains why a node returned an entry without its body.
+//! Explains why a node returned an entry without its body, or a transaction without one of its values.
 
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
@@ -8,11 +8,12 @@ use bytes::Bytes;
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
-use cairn_ledger::apps::health_codes::code::erasures::{self, Erased, Position};
+use cairn_ledger::apps::health_codes::code::erasures::{self, Erased, Position, ReadMap, ValueId};
+use cairn_ledger::data::state::StateError;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 
-/// Why a body is missing.
+/// Why a body or a value is missing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Missing {
     /// The body is restricted, and this node does not show it to the public.
@@ -41,8 +42,7 @@ impl Missing {
         envelope: &v1::Envelope,
         mut recorded: Option<(Position, bool)>,
     ) -> Result<Missing, Failure> {
-        // The ledger's function says which values it needs. Each round proves one more.
-        let mut proven = BTreeMap::new();
+        let mut map = ProvenMap::new(session);
         loop {
             let (position, is_accepted) = recorded.unwrap_or((Position::Height(0), false));
             let entry = erasures::Entry {
@@ -51,30 +51,39 @@ impl Missing {
                 position,
                 is_accepted,
             };
-            let (erased, lacking) = erased_by(entry, &proven)?;
-            if let Some(key) = lacking {
-                let value = session.map_value(&key.0, &key.1).await?.value;
-                proven.insert(key, value);
-            } else if recorded.is_none() && erased.is_some_and(|it| !it.is_named) {
-                // An erasure of its kind covers the first block, so the entry's place decides.
-                let status = session.entry_status(id).await?;
-                recorded = Some(match status.state() {
-                    v1::EntryState::Certified => (Position::Leaf(status.leaf_index), true),
-                    v1::EntryState::Rejected => (Position::Height(status.height), false),
-                    _ => (Position::Height(u64::MAX), false),
-                });
-            } else {
-                let leaf_index = erased.map(|it| it.leaf_index);
-                return Ok(Missing::reason(leaf_index, envelope.visibility()));
+            let erased = map.decide(|read| erasures::erased_by(entry, read)).await?;
+            if recorded.is_some() || erased.is_none_or(|erased| erased.is_named) {
+                return Ok(Missing::reason(
+                    erased,
+                    erasures::has_restricted_body(envelope),
+                ));
             }
+            // An erasure of its kind covers the first block, so the entry's place decides.
+            let status = session.entry_status(id).await?;
+            recorded = Some(match status.state() {
+                v1::EntryState::Certified => (Position::Leaf(status.leaf_index), true),
+                v1::EntryState::Rejected => (Position::Height(status.height), false),
+                _ => (Position::Height(u64::MAX), false),
+            });
         }
     }
 
-    fn reason(erased_by: Option<u64>, visibility: v1::Visibility) -> Missing {
-        match (erased_by, visibility) {
-            (Some(leaf_index), _) => Missing::Erased(leaf_index),
-            (None, v1::Visibility::Public) => Missing::NotSent,
-            (None, _) => Missing::Withheld,
+    /// Why a restricted value of the transaction at `position` is missing.
+    pub(crate) async fn of_value(
+        session: &Session,
+        id: ValueId,
+        position: Position,
+    ) -> Result<Missing, Failure> {
+        let mut map = ProvenMap::new(session);
+        let erased = map.decide(|read| erasures::value_erased_by(id, position, read));
+        Ok(Missing::reason(erased.await?, true))
+    }
+
+    fn reason(erased: Option<Erased>, is_restricted: bool) -> Missing {
+        match erased {
+            Some(erased) => Missing::Erased(erased.leaf_index),
+            None if is_restricted => Missing::Withheld,
+            None => Missing::NotSent,
         }
     }
 
@@ -90,22 +99,43 @@ impl Missing {
 /// A namespace of the map, and a key in it.
 type Key = (String, Vec<u8>);
 
-/// Runs [`erasures::erased_by`] on the `proven` values. The result counts only if no value was lacking.
-fn erased_by(
-    entry: erasures::Entry<'_>,
-    proven: &BTreeMap<Key, Option<Bytes>>,
-) -> Result<(Option<Erased>, Option<Key>), Failure> {
-    let lacking = OnceCell::new();
-    let erased = erasures::erased_by(entry, &|namespace, raw| {
-        let key = (namespace.to_owned(), raw.to_vec());
-        let value = proven.get(&key).cloned();
-        if value.is_none() {
-            lacking.get_or_init(|| key);
+/// The values of the map that a node has proven so far.
+struct ProvenMap<'a> {
+    session: &'a Session,
+    values: BTreeMap<Key, Option<Bytes>>,
+}
+
+impl<'a> ProvenMap<'a> {
+    fn new(session: &'a Session) -> Self {
+        ProvenMap {
+            session,
+            values: BTreeMap::new(),
         }
-        Ok(value.flatten())
-    });
-    let erased = erased.map_err(|error| Failure::invalid_proof(error.to_string()))?;
-    Ok((erased, lacking.into_inner()))
+    }
+
+    /// Runs a rule of the ledger. The rule says which values it needs, and each round proves one more.
+    async fn decide(
+        &mut self,
+        rule: impl Fn(ReadMap<'_>) -> Result<Option<Erased>, StateError>,
+    ) -> Result<Option<Erased>, Failure> {
+        loop {
+            let lacking = OnceCell::new();
+            let erased = rule(&|namespace, raw| {
+                let key = (namespace.to_owned(), raw.to_vec());
+                let value = self.values.get(&key).cloned();
+                if value.is_none() {
+                    lacking.get_or_init(|| key);
+                }
+                Ok(value.flatten())
+            });
+            let erased = erased.map_err(|error| Failure::invalid_proof(error.to_string()))?;
+            let Some(key) = lacking.into_inner() else {
+                return Ok(erased);
+            };
+            let value = self.session.map_value(&key.0, &key.1).await?.value;
+            self.values.insert(key, value);
+        }
+    }
 }
 
 impl fmt::Display for Missing {
@@ -143,14 +173,16 @@ mod tests {
 
     #[test]
     fn only_a_restricted_body_is_withheld() {
-        use v1::Visibility::{Public, Restricted};
-        for (erased, visibility, reason) in [
-            (None, Public, Missing::NotSent),
-            (None, Restricted, Missing::Withheld),
-            (Some(7), Public, Missing::Erased(7)),
-            (Some(7), Restricted, Missing::Erased(7)),
+        let erased = Erased {
+            leaf_index: 7,
+            is_named: true,
+        };
+        for (erased, is_restricted, reason) in [
+            (None, false, Missing::NotSent),
+            (None, true, Missing::Withheld),
+            (Some(erased), true, Missing::Erased(7)),
         ] {
-            assert_eq!(Missing::reason(erased, visibility), reason);
+            assert_eq!(Missing::reason(erased, is_restricted), reason);
         }
     }
 }

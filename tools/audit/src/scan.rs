@@ -14,7 +14,7 @@ use cairn_client::streams::Blocks;
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::data::{admission, header};
 use cairn_ledger::verify::blocks::{BlockEntry, Cursor};
-use cairn_proto::v1::{self, SignaturePurpose};
+use cairn_proto::v1::{self, EntryKind, SignaturePurpose};
 
 use crate::filter::{Filter, Found};
 use crate::signers::Signers;
@@ -87,11 +87,13 @@ impl<'a> Scan<'a> {
     /// Begins a scan. The progress counts blocks.
     pub(crate) async fn new(
         session: &'a Session,
-        filter: Filter,
+        mut filter: Filter,
         progress: &'a dyn Progress,
     ) -> Result<Scan<'a>, Failure> {
+        let newest = session.checkpoint().await?;
+        filter.cover_registers(newest.header().rules_version);
         let plan = Plan {
-            newest: session.checkpoint().await?,
+            newest,
             session,
             filter,
             progress,
@@ -110,6 +112,11 @@ impl<'a> Scan<'a> {
     /// The checkpoint up to which the scan reads.
     pub(crate) fn newest(&self) -> &CertifiedCheckpoint {
         &self.plan.newest
+    }
+
+    /// The kinds that the scan returns. Empty: all.
+    pub(crate) fn kinds(&self) -> &[EntryKind] {
+        &self.plan.filter.kinds
     }
 
     /// Skips what the indexes do not find with `request`, which must find all that passes the filter.
@@ -326,6 +333,11 @@ impl<'a> Reader<'a> {
             let mut leaves_before = self.cursor.header().tree_size;
             let entries = self.cursor.advance(&message.block.unwrap_or_default());
             for entry in entries.map_err(|why| plan.unproven(height, why))? {
+                // Otherwise a node could hide a write from a search by its name hash.
+                if entry.envelope.kind() == EntryKind::Transaction && entry.signed.body.is_empty() {
+                    let why = format!("the public body of transaction {} is missing", entry.id);
+                    return Err(plan.unproven(height, why));
+                }
                 let is_accepted = entry.outcome.rejected == 0;
                 let time_ms = self.cursor.header().timestamp_ms;
                 if plan.filter.admits(&entry, time_ms, leaves_before) {
@@ -403,6 +415,7 @@ impl<'a> Reader<'a> {
             // Set when the certificate is verified.
             certified_by_ms: 0,
             body: (signed.body.len() as u64 == envelope.body_len).then_some(signed.body),
+            values: signed.values,
             envelope,
             author,
             approvers,

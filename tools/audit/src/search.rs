@@ -76,7 +76,7 @@ impl<'a> Search<'a> {
             return Ok(None);
         }
         let mut request = v1::ListLeavesRequest {
-            kinds: filter.kinds.iter().copied().map(i32::from).collect(),
+            kinds: self.scan.kinds().iter().copied().map(i32::from).collect(),
             subject: filter.subject.map(Hash::to_bytes).unwrap_or_default(),
             ..Default::default()
         };

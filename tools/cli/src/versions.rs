@@ -1,6 +1,6 @@
 //! Shows the versions under a name, for `cairn kv`, `cairn entry get` and `cairn proof`.
 
-use cairn_audit::values::ValueNow;
+use cairn_audit::values::ValuesNow;
 use cairn_client::age::is_old;
 use cairn_client::kv::{Content, VerifiedName, Version};
 use cairn_client::system;
@@ -29,28 +29,27 @@ pub fn file_warning(name: &VerifiedName) -> String {
     format!("this file is as of {as_of}, and a later version may exist by now; {ASK}")
 }
 
-/// The lines that stand above a recorded entry with a value.
-pub fn standing(now: &ValueNow) -> Vec<(String, String)> {
-    let Some(standing) = now.standing else {
-        return Vec::new();
-    };
+/// The lines that stand above a recorded entry with values.
+pub fn standing(now: &ValuesNow) -> Vec<(String, String)> {
+    let standing = now.standing().1.en;
     // `entry get` works at any age, but the latest version may have been replaced since.
     let old_ms = now
-        .as_of_ms()
+        .as_of_ms
         .filter(|as_of_ms| is_old(*as_of_ms, system::now_ms()));
     let mut lines =
         Vec::from_iter(old_ms.map(|as_of_ms| line("stale", age::sentence("this is", as_of_ms))));
-    lines.extend(match &now.latest {
-        None => vec![line("warning", format!("{standing}; {ASK}"))],
-        Some((_, as_of_ms)) if standing == ValueStatus::Latest => {
-            vec![line(
-                "now",
-                format!("{standing}, as of {}", timestamp(*as_of_ms)),
-            )]
+    let replaced_by = now
+        .writes
+        .first()
+        .and_then(|write| write.replaced_by.as_deref());
+    lines.extend(match (now.as_of_ms.map(timestamp), replaced_by) {
+        (None, _) => vec![line("warning", format!("{standing}; {ASK}"))],
+        (Some(as_of), None) => {
+            let label = if now.are_latest() { "now" } else { "warning" };
+            vec![line(label, format!("{standing}, as of {as_of}"))]
         }
-        Some((latest, as_of_ms)) => {
+        (Some(as_of), Some(latest)) => {
             let (version, said) = row(latest);
-            let as_of = timestamp(*as_of_ms);
             let latest = format!("{version}, as of {as_of}\n{said}");
             vec![line("warning", standing), line("now", latest)]
         }

@@ -1,22 +1,25 @@
 //! What an entry says, as a few lines with the labels of its form.
 //!
 //! Fields of bytes are left out: they say nothing to a reader, and may be health codes. Those are counted.
-//! A value under a name is shown as text.
+//! A value under a name is shown as text, also in a transaction.
 
 use cairn_client::json::{duration, words, write};
 use cairn_client::language::Bilingual;
 use cairn_client::text::count;
+use cairn_ledger::encoding::canonical;
 use cairn_proto::schema::{Described as _, Field, Kind, Label, Schema};
 use cairn_proto::v1;
 use serde_json::Value;
 
 use super::page::{Line, Page};
-use crate::values::ValueNow;
+use crate::values::ValuesNow;
 
 /// Larger numbers of milliseconds are times, smaller ones are durations.
 const MOMENT_MS: u64 = 100_000_000_000;
 /// Of a longer list, only the length is shown.
 const MAX_VALUES: usize = 8;
+/// Of a larger transaction, only the first writes are shown.
+const MAX_WRITES: usize = 20;
 /// Fields that keep entries in order, and say nothing about the case.
 const BOOKKEEPING: [&str; 2] = ["expected_sequences", "first_change"];
 /// The hex digits of one health code.
@@ -43,9 +46,9 @@ pub(crate) fn lines(page: &Page, schema: &Schema, bytes: &[u8]) -> Vec<Line> {
     shown.filter_map(line).collect()
 }
 
-/// The lines that stand before a value under a name.
-pub(crate) fn standing(page: &Page, value: &ValueNow) -> Vec<Line> {
-    let mut as_of = value.as_of_ms().map(|as_of_ms| {
+/// The lines that stand before the values of an entry.
+pub(crate) fn standing(page: &Page, values: &ValuesNow) -> Vec<Line> {
+    let mut as_of = values.as_of_ms.map(|as_of_ms| {
         let time = page.time(as_of_ms);
         page.pick(format!("截至 {time}，"), format!("As of {time}, "))
     });
@@ -56,7 +59,49 @@ pub(crate) fn standing(page: &Page, value: &ValueNow) -> Vec<Line> {
         let end = page.pick("。", ".");
         Line::Strong(format!("{begin}{remark}{end}"))
     };
-    value.remarks().into_iter().map(line).collect()
+    values.remarks().into_iter().map(line).collect()
+}
+
+/// The lines for the writes of a transaction. The page is marked if they show a restricted value.
+pub(crate) fn writes(page: &mut Page, values: &ValuesNow) -> Vec<Line> {
+    let mut all = Vec::new();
+    for now in values.writes.iter().take(MAX_WRITES) {
+        let write = &now.write;
+        if values.writes.len() > 1 {
+            let position = write.position.unwrap_or_default();
+            let heading = page.pick(format!("位置 {position}"), format!("Position {position}"));
+            let remark = now.remark();
+            all.push(Line::Strong(
+                page.labelled(&heading, remark.in_language(page.language)),
+            ));
+        }
+        if let Some(content) = &write.content {
+            page.is_restricted |= !write.is_public;
+            all.extend(lines(
+                page,
+                v1::NamedValue::schema(),
+                &canonical::encode(content),
+            ));
+            continue;
+        }
+        let version = write.version.unwrap_or_default();
+        all.push(Line::Text(page.pick(
+            format!("第 {version} 版。节点没有提供名称和内容：它们不公开，或已清除。"),
+            format!("Version {version}. The node did not show its name and value: they are restricted, or were erased."),
+        )));
+        let label = page.pick("名称的指纹", "Hash of the name");
+        all.push(Line::Hash(
+            page.labelled(label, &write.name_hash.to_string()),
+        ));
+    }
+    if values.writes.len() > MAX_WRITES {
+        let more = count((values.writes.len() - MAX_WRITES) as u64);
+        all.push(Line::Strong(page.pick(
+            format!("另有 {more} 项没有列出。cairn entry list --with-body -o json 可以列出全部。"),
+            format!("Further writes that are not shown: {more}. cairn entry list --with-body -o json lists all."),
+        )));
+    }
+    all
 }
 
 /// A text is in quotes, so that none can pass for a remark of the report.

@@ -8,6 +8,7 @@ use cairn_client::text::{count, entries, timestamp};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::engine::kinds;
 use cairn_ledger::verify::facts::not_shown;
+use cairn_proto::v1::EntryKind;
 
 use super::findings::{About, Findings, Listed, Total};
 use super::page::{Cell, Line, Page, cell, rounded_up};
@@ -27,11 +28,14 @@ impl Listed {
                 Line::Text("—".to_owned())
             }
         };
-        if let Some(value) = &self.value {
-            what.extend(content::standing(page, value));
+        if let Some(values) = &self.values {
+            what.extend(content::standing(page, values));
         }
-        match (&found.body, kinds::of(kind)) {
-            (Some(body), Some(kind)) => {
+        match (&self.values, &found.body, kinds::of(kind)) {
+            (Some(values), ..) if kind == EntryKind::Transaction => {
+                what.extend(content::writes(page, values));
+            }
+            (_, Some(body), Some(kind)) => {
                 let lines = content::lines(page, (kind.body)(), body);
                 page.is_restricted |= self.is_secret && !lines.is_empty();
                 what.extend(lines);

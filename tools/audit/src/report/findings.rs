@@ -16,7 +16,7 @@ use cairn_proto::v1::{self, EntryKind, Visibility};
 
 use crate::search::{Filter, Found, Outcomes, Search, Signer};
 use crate::signers::Signers;
-use crate::values::{ValueNow, Values};
+use crate::values::{Recorded, Values, ValuesNow};
 
 /// Which entries a report has.
 #[derive(Debug, Clone, Copy)]
@@ -55,8 +55,8 @@ pub(crate) struct Listed {
     pub found: Found,
     /// Whether the public cannot read its body.
     pub is_secret: bool,
-    /// Whether its value still holds, if it puts one under a name.
-    pub value: Option<ValueNow>,
+    /// Whether its values still hold, if it writes to a register.
+    pub values: Option<ValuesNow>,
 }
 
 /// Searches the ledger, from a time on and before another one.
@@ -112,11 +112,13 @@ pub(crate) async fn find<'a>(
             listed.push(Listed::of(session, found).await?);
         }
     }
-    let entries = listed.iter().map(|one: &Listed| &one.found);
-    let entries = Vec::from_iter(entries.map(|found| (&found.envelope, found.outcome.ok())));
+    let mut entries = Vec::new();
+    for one in &listed {
+        entries.push(Recorded::found(&one.found));
+    }
     let values = Values::new(session).of(&entries).await?;
-    for (one, value) in listed.iter_mut().zip(values) {
-        one.value = value;
+    for (one, values) in listed.iter_mut().zip(values) {
+        one.values = values;
     }
     Ok(Findings {
         checkpoint: search.checkpoint().clone(),
@@ -160,7 +162,7 @@ impl Listed {
         Ok(Listed {
             found,
             is_secret,
-            value: None,
+            values: None,
         })
     }
 }

@@ -98,6 +98,13 @@ const CONDITIONS: &[(&str, &str, Condition)] = &[
     ("code status", "now-ms", Never),
     // `entry list`, where it only selects what is shown.
     ("entry erase", "kind", Never),
+    // `kv get` and others. They would choose what is erased or saved.
+    ("entry erase", "author", Never),
+    ("entry erase", "entry", Never),
+    ("entry erase", "name", Never),
+    ("entry erase", "position", Never),
+    ("entry erase", "version", Never),
+    ("entry get", "position", Never),
     // `lottery receipt`. Searches and exports list all entries anyway.
     ("entry list", "all", NextTo(&["as-object"])),
     // `audit authority` and others, where it is a time or a file.

@@ -44,6 +44,7 @@ mod scene;
 mod search;
 mod slow;
 mod softhsm;
+mod transaction_readers;
 mod trust;
 mod usage;
 mod values;

@@ -260,7 +260,12 @@ fn the_manuals_query_finds_only_what_holds_now() {
         "hidden|2|withheld|",
         "licence/17|2|present|=withdrawn",
     ];
-    let expected = expected.map(|row| format!("{as_of}|Health office|1|{row}"));
+    let expected = expected.map(|row| {
+        format!(
+            "{as_of}|Health office|1|{row}|{}",
+            hex::encode(public(HEALTH))
+        )
+    });
     assert_eq!(auditor.query(query), expected);
 }
 

@@ -3,7 +3,7 @@
 //! An explanation also uses the ledger's present state and the office's files, which change. Once a draft is over,
 //! the kept description is shown instead.
 
-use cairn_audit::values::Values;
+use cairn_audit::values::{Recorded, Values};
 use cairn_client::drafts;
 use cairn_client::session::Session;
 use cairn_ledger::hash::Hash;
@@ -42,7 +42,11 @@ pub async fn of(
     // Whether a value still holds changes, so that is never kept.
     if let Some(leaf) = leaf
         && let Some(now) = Values::new(session)
-            .of_one(&drafts::envelope(&draft.entry)?, leaf)
+            .of_one(&Recorded::at_leaf(
+                &drafts::envelope(&draft.entry)?,
+                &draft.entry,
+                leaf,
+            ))
             .await?
     {
         let label = msg.pick("现状", "Now");

@@ -48,7 +48,7 @@ pub struct Follow {
     /// Serve Prometheus metrics at this address, such as 127.0.0.1:7790
     #[arg(long, value_name = "IP:PORT", conflicts_with = "once")]
     metrics: Option<SocketAddr>,
-    /// Folder with bodies that nodes no longer have: one file per body, named by the entry's id
+    /// Folder with bodies that nodes no longer have: one file per body, named by the entry's id, or ID.POSITION for a value in a transaction
     #[arg(long, value_name = "FOLDER")]
     bodies: Option<PathBuf>,
     /// Begin a copy that is never replayed: verify log, certificates, signers, mandates and draws only

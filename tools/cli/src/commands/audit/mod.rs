@@ -46,7 +46,7 @@ Examples:
         /// Stop after the block with this height
         #[arg(long, value_name = "HEIGHT")]
         until: Option<u64>,
-        /// Folder with bodies that nodes no longer have: one file per body, named by the entry's id
+        /// Folder with bodies that nodes no longer have: one file per body, named by the entry's id, or ID.POSITION for a value in a transaction
         #[arg(long, value_name = "FOLDER")]
         bodies: Option<PathBuf>,
     },

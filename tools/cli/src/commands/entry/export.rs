@@ -3,13 +3,18 @@
 //! Names and bodies come from others. They are written so that a spreadsheet program neither runs them nor
 //! converts them.
 
+use bytes::Bytes;
 use cairn_audit::filter::{Found, Signer};
+use cairn_audit::values::{ValuesNow, WriteNow};
 use cairn_client::json::{words, write};
 use cairn_client::submit::reject_reason;
 use cairn_client::text::timestamp;
 use cairn_ledger::encoding::visible;
 use cairn_ledger::engine::kinds;
+use cairn_ledger::hash::Hash;
 use cairn_lists::csv_writer::CsvWriter;
+use cairn_proto::schema::{Described as _, Schema};
+use cairn_proto::v1;
 use serde_json::Value;
 
 /// The columns, which have the names of the keys in JSON. `body` is only there on request.
@@ -80,8 +85,33 @@ impl Csv {
         format!("\u{feff}{header}")
     }
 
-    /// The line of an entry with the facts of its value, which are null if it puts none.
-    pub fn row(self, found: &Found, value: &Value) -> String {
+    /// The lines of an entry. With the columns for values, a transaction has a line for each write. If `subject` is
+    /// the hash of one of its names, it has only the line of that name.
+    pub fn rows(
+        self,
+        found: &Found,
+        values: Option<&ValuesNow>,
+        subject: Option<Hash>,
+    ) -> Vec<String> {
+        let Some(values) = values.filter(|_| self.with_values) else {
+            return vec![self.row(found, Content::of_entry(found), &Value::Null)];
+        };
+        let is_subject = |now: &&WriteNow| Some(now.write.name_hash) == subject;
+        let writes = match values.writes.iter().find(is_subject) {
+            Some(only) => std::slice::from_ref(only),
+            None => &values.writes,
+        };
+        let row = |now: &WriteNow| {
+            let mut facts = now.facts();
+            facts["latest_as_of"] = values.as_of_ms.map(timestamp).into();
+            facts["author_revoked"] = values.author_revoked.into();
+            self.row(found, Content::of_write(found, now), &facts)
+        };
+        writes.iter().map(row).collect()
+    }
+
+    /// `value` has the facts of a write, or is null.
+    fn row(self, found: &Found, content: Content<'_>, value: &Value) -> String {
         let approvers = |of: fn(&Signer) -> String| {
             let all: Vec<String> = found.approvers.iter().map(of).collect();
             all.join(", ")
@@ -100,11 +130,11 @@ impl Csv {
             found.outcome.err().map_or("", reject_reason).to_owned(),
         ];
         let last = [
-            hex::encode(&envelope.subject),
+            content.subject,
             found.id.to_string(),
             hex::encode(&found.author.id),
             approvers(|one| hex::encode(&one.id)),
-            visibility(found),
+            content.visibility,
             envelope.body_len.to_string(),
         ];
         line(|row| {
@@ -113,7 +143,11 @@ impl Csv {
             push_foreign(row, &approvers(|one| one.name.clone()));
             last.iter().for_each(|field| row.push(field));
             if self.with_body {
-                row.push(&body_cell(body(found)));
+                row.push(&body_cell(
+                    content
+                        .body
+                        .and_then(|(schema, bytes)| write::message(schema, bytes)),
+                ));
             }
             for (_, key) in self.value_columns() {
                 match &value[key] {
@@ -134,6 +168,44 @@ impl Csv {
             &VALUE_COLUMNS
         } else {
             &[]
+        }
+    }
+}
+
+/// The columns in which the line of a write differs from that of its transaction.
+struct Content<'a> {
+    subject: String,
+    visibility: String,
+    body: Option<(&'static Schema, &'a Bytes)>,
+}
+
+impl<'a> Content<'a> {
+    fn of_entry(found: &'a Found) -> Self {
+        let schema = kinds::of(found.envelope.kind()).map(|kind| (kind.body)());
+        Content {
+            subject: hex::encode(&found.envelope.subject),
+            visibility: visibility(found),
+            body: schema.zip(found.body.as_ref()),
+        }
+    }
+
+    fn of_write(found: &'a Found, now: &WriteNow) -> Self {
+        let Some(position) = now.write.position else {
+            return Content::of_entry(found);
+        };
+        let value = found
+            .values
+            .get(usize::from(position))
+            .filter(|value| !value.is_empty());
+        let visibility = if now.write.is_public {
+            "public"
+        } else {
+            "restricted"
+        };
+        Content {
+            subject: now.write.name_hash.to_string(),
+            visibility: visibility.to_owned(),
+            body: value.map(|value| (v1::NamedValue::schema(), value)),
         }
     }
 }

@@ -1,31 +1,32 @@
 //! `cairn entry list`: searches the ledger, and says whether the list is complete.
 
 use cairn_audit::search::{Filter, Found, Outcomes, Search};
-use cairn_audit::values::Values;
+use cairn_audit::values::{Recorded, Values, ValuesNow};
 use cairn_client::author_search::AuthorKey;
 use cairn_client::ids::parse_hash;
 use cairn_client::json::duration::{Moment, parse_moment};
 use cairn_client::json::words;
 use cairn_client::submit::reject_reason;
 use cairn_client::{session, text};
+use cairn_ledger::apps::kv::recorded::is_register_write;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::EntryKind;
 use clap::{Args, ValueEnum};
 use serde::Serialize;
-use serde_json::Value;
+use serde_json::{Map, Value};
 
 use super::show::{kind_label, note_unproven};
 use crate::certificate::Certificate;
 use crate::commands::entry::export::{self, Csv};
 use crate::exit::Failure;
 use crate::global::{Format, Global};
-use crate::output::{self, Lines, count, entries, timestamp};
+use crate::output::{self, Lines, count, entries, many, timestamp};
 use crate::period::{self, End};
 use crate::progress;
 
 /// The length of a list that has no filter and no format for export.
 const DEFAULT_LIMIT: u64 = 20;
-/// So many entries wait for one request about the latest versions of their values.
+/// So many entries or writes wait for one request about the latest versions of their values.
 const MAX_WAITING: usize = 500;
 
 /// `cairn entry list`
@@ -50,10 +51,10 @@ pub struct List {
     /// Only entries that this author wrote or approved
     #[arg(long, value_name = "ID|NAME")]
     signer: Vec<AuthorKey>,
-    /// Only entries of this kind, such as evidence or status-order
+    /// Only entries of this kind, such as evidence or status-order; named-value includes transactions
     #[arg(long, value_name = "KIND", value_parser = parse_kinds)]
     kind: Vec<Kinds>,
-    /// Only entries about this: the id of a lottery, an order, an appeal or an author, or a document's hash
+    /// Only entries about this: the id of a lottery, an order, an appeal or an author, or the hash of a document or of a name
     #[arg(long, value_name = "HEX", value_parser = parse_hash)]
     subject: Option<Hash>,
     #[arg(long, value_name = "TIME", value_parser = parse_moment, help = period::START)]
@@ -141,9 +142,9 @@ struct Listed {
     /// Only on request. Null if the node did not show it.
     #[serde(skip_serializing_if = "Option::is_none")]
     body: Option<Value>,
-    /// Only with the body, for a value under a name.
-    #[serde(skip_serializing_if = "Value::is_null")]
-    named_value: Value,
+    /// Only with the body, for an entry that writes to a register.
+    #[serde(flatten)]
+    register: Map<String, Value>,
 }
 
 #[derive(Debug, Serialize)]
@@ -208,11 +209,15 @@ impl List {
             let is_last = found.is_none();
             waiting.extend(found.inspect(|found| tally.add(found)));
             if is_last || !self.can_wait(&waiting) {
-                let facts = self.value_facts(&mut values, &waiting).await?;
-                has_values |= facts.iter().any(|value| !value.is_null());
-                for (found, value) in waiting.drain(..).zip(facts) {
+                let proven = self.prove_values(&mut values, &waiting).await?;
+                has_values |= proven.iter().any(Option::is_some);
+                for (found, value) in waiting.drain(..).zip(proven) {
                     match self.format {
-                        Some(Export::Csv) => lines.text(&csv.row(&found, &value)),
+                        Some(Export::Csv) => {
+                            for row in csv.rows(&found, value.as_ref(), self.subject) {
+                                lines.text(&row);
+                            }
+                        }
                         Some(Export::Jsonl) => {
                             lines.json(&Listed::of(&found, self.with_body, value))
                         }
@@ -261,7 +266,7 @@ impl List {
 
     /// Only a list that asks for values has columns for them, because scripts may count the columns of the others.
     fn csv(&self, filter: &Filter) -> Csv {
-        if self.with_body && filter.kinds.contains(&EntryKind::NamedValue) {
+        if self.with_body && filter.kinds.iter().copied().any(is_register_write) {
             Csv::with_values()
         } else {
             Csv::new(self.with_body)
@@ -271,27 +276,28 @@ impl List {
     /// Entries are printed at once, unless they stand behind a value whose latest version has to be asked for.
     fn can_wait(&self, waiting: &[Found]) -> bool {
         let first = waiting.first().map(|found| found.envelope.kind());
-        self.with_body && first == Some(EntryKind::NamedValue) && waiting.len() < MAX_WAITING
+        let weight = |found: &Found| found.values.len().max(1);
+        self.with_body
+            && first.is_some_and(is_register_write)
+            && waiting.iter().map(weight).sum::<usize>() < MAX_WAITING
     }
 
-    /// For each entry the facts of its value, or null if none is shown.
-    async fn value_facts(
+    /// For each entry what is proven about its values, if any are shown.
+    async fn prove_values(
         &self,
         values: &mut Values<'_>,
         all: &[Found],
-    ) -> Result<Vec<Value>, Failure> {
+    ) -> Result<Vec<Option<ValuesNow>>, Failure> {
         if !self.with_body {
-            return Ok(vec![Value::Null; all.len()]);
+            return Ok(all.iter().map(|_| None).collect());
         }
-        let entries = all
-            .iter()
-            .map(|found| (&found.envelope, found.outcome.ok()));
-        let proven = values.of(&Vec::from_iter(entries)).await?;
-        let facts = all.iter().zip(proven).map(|(found, value)| {
-            let body = found.body.clone().unwrap_or_default();
-            value.map_or(Value::Null, |value| value.facts(&body))
-        });
-        Ok(facts.collect())
+        let entries = Vec::from_iter(all.iter().map(Recorded::found));
+        let mut proven = values.of(&entries).await?;
+        // CSV has no column for the reason.
+        if self.format != Some(Export::Csv) {
+            values.explain_missing(&entries, &mut proven).await?;
+        }
+        Ok(proven)
     }
 
     fn filter(&self) -> Filter {
@@ -364,7 +370,8 @@ impl Tally {
     fn add(&mut self, found: &Found) {
         self.entries += 1;
         self.rejected += u64::from(found.outcome.is_err());
-        self.without_body += u64::from(found.body.is_none());
+        self.without_body +=
+            u64::from(found.body.is_none() || found.values.iter().any(|value| value.is_empty()));
     }
 
     /// Says whether the list is complete, and up to where.
@@ -410,8 +417,16 @@ impl Tally {
 }
 
 impl Listed {
-    fn of(found: &Found, with_body: bool, named_value: Value) -> Listed {
+    fn of(found: &Found, with_body: bool, values: Option<ValuesNow>) -> Listed {
         let envelope = &found.envelope;
+        let mut kind = kind_label(envelope.kind());
+        if envelope.kind() == EntryKind::Transaction {
+            kind = format!("{kind} of {}", many(found.values.len() as u64, "write"));
+        }
+        let register = match values.map(|values| values.facts(&Recorded::found(found))) {
+            Some(Value::Object(facts)) => facts,
+            _ => Map::new(),
+        };
         let approvers = found.approvers.iter().map(|approver| Approver {
             id: hex::encode(&approver.id),
             name: approver.name.clone(),
@@ -420,7 +435,7 @@ impl Listed {
         Listed {
             leaf_index: found.outcome.ok(),
             entry_id: found.id.to_string(),
-            kind: kind_label(envelope.kind()),
+            kind,
             entry_kind: words::kind_word(envelope.kind()),
             height: found.height,
             ledger_time: timestamp(found.timestamp_ms),
@@ -435,7 +450,7 @@ impl Listed {
             visibility: export::visibility(found),
             body_len: envelope.body_len,
             body: with_body.then(|| export::body(found).unwrap_or_default()),
-            named_value,
+            register,
         }
     }
 

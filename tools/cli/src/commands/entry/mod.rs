@@ -10,6 +10,7 @@ mod export;
 mod in_use;
 mod list;
 mod show;
+mod writes;
 
 use std::path::PathBuf;
 
@@ -56,6 +57,9 @@ pub enum Command {
         /// Write the body to this file
         #[arg(long, value_name = "FILE")]
         body_out: Option<PathBuf>,
+        /// With --body-out, for a transaction: write the value at this position, from 0, instead of the body
+        #[arg(long, value_name = "N", requires = "body_out")]
+        position: Option<u16>,
     },
     /// List entries by author, approver, kind, subject or time, and say whether the list is complete
     List(Box<list::List>),
@@ -72,7 +76,7 @@ pub enum Command {
                       void.draft:\n  cairn entry status 7be1…04 --genesis genesis.bin"
     )]
     Draft(draft::Draft),
-    /// Draft the erasure of all restricted bodies of one kind up to a date, and sign it as a granter
+    /// Draft the erasure of all restricted bodies of one kind up to a date, or of versions in a register, and sign it as a granter
     Erase(erase::Erase),
     /// Show the content of a draft, and who has signed it; needs no node
     #[command(after_help = "Example:\n  cairn entry show void.draft")]
@@ -144,8 +148,19 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
         }
         Command::Check { draft } => draft::check(global, &draft).await,
         Command::Status { id } => status(global, &session().await?, &id).await,
-        Command::Get { entry, body_out } => {
-            show::get(global, &session().await?, entry, body_out.as_deref()).await
+        Command::Get {
+            entry,
+            body_out,
+            position,
+        } => {
+            show::get(
+                global,
+                &session().await?,
+                entry,
+                body_out.as_deref(),
+                position,
+            )
+            .await
         }
         Command::List(list) => list.run(global).await,
         Command::Submit { files, wait } => {

@@ -4,18 +4,22 @@ use std::path::Path;
 
 use bytes::Bytes;
 use cairn_audit::missing::Missing;
-use cairn_audit::values::{ValueNow, Values};
+use cairn_audit::values::{Recorded, Values, ValuesNow};
 use cairn_client::authors::{self, AuthorNames};
 use cairn_client::failure::FailureKind;
 use cairn_client::ids::EntryKey;
 use cairn_client::session::{Session, rejected};
 use cairn_client::submit::reject_reason;
 use cairn_client::{entries, json};
+use cairn_ledger::apps::kv::recorded;
+use cairn_ledger::data::records::erased::has_restricted_values;
+use cairn_ledger::data::transaction;
 use cairn_ledger::verify::facts::NotShown;
 use cairn_ledger::verify::{self, VerifiedEntry};
 use cairn_proto::v1;
 use serde_json::Value;
 
+use super::writes;
 use crate::certificate::Certificate;
 use crate::exit::{self, Failure};
 use crate::global::Global;
@@ -51,8 +55,14 @@ struct Signer {
 
 impl EntryView {
     /// Converts a verified entry. `body` is its verified body, or empty.
-    pub fn of(names: &AuthorNames, entry: &VerifiedEntry, body: &[u8]) -> EntryView {
+    pub fn of(names: &AuthorNames, entry: &VerifiedEntry, body: &Bytes) -> EntryView {
         let envelope = &entry.envelope;
+        let says = match envelope.kind() {
+            v1::EntryKind::Transaction => recorded::writes(envelope, body, &[])
+                .as_deref()
+                .map(writes::of_receipt),
+            _ => fields::of_body(envelope, body),
+        };
         let signer = |(key, purpose): &(Bytes, v1::SignaturePurpose)| Signer {
             purpose: match purpose {
                 v1::SignaturePurpose::Approval => "approval",
@@ -68,12 +78,13 @@ impl EntryView {
             subject: hex::encode(&envelope.subject),
             visibility: match envelope.visibility() {
                 v1::Visibility::Public => "public",
+                _ if has_restricted_values(envelope) => "public, with restricted values",
                 _ => "restricted",
             },
             body_len: envelope.body_len,
             body_hash: hex::encode(&envelope.body_hash),
             signers: entry.signers.iter().map(signer).collect(),
-            says: fields::of_body(envelope, body),
+            says,
         }
     }
 
@@ -114,7 +125,8 @@ pub fn kind_label(kind: v1::EntryKind) -> String {
 struct RecordedEntryView {
     entry: EntryView,
     missing: Option<Missing>,
-    value: Option<ValueNow>,
+    values: Option<ValuesNow>,
+    author_id: Bytes,
     height: u64,
     timestamp_ms: u64,
     certificate: Certificate,
@@ -124,6 +136,7 @@ impl RecordedEntryView {
     /// Adds to the facts of the receipt what the receipt does not contain.
     fn json(&self, mut facts: Value) -> Value {
         self.entry.add_signer_names(&mut facts);
+        facts["author_id"] = hex::encode(&self.author_id).into();
         facts["height"] = self.height.into();
         facts["timestamp_ms"] = self.timestamp_ms.into();
         if let Some(leaf_index) = self.missing.and_then(Missing::erased_by) {
@@ -133,7 +146,7 @@ impl RecordedEntryView {
     }
 
     fn table(&self) -> Vec<(String, String)> {
-        let mut lines = Vec::from_iter(self.value.iter().flat_map(versions::standing));
+        let mut lines = Vec::from_iter(self.values.iter().flat_map(versions::standing));
         lines.extend(self.entry.table());
         let missing = self.missing.map(Failure::from);
         lines.extend(missing.map(|missing| line("", exit::message(&missing))));
@@ -171,61 +184,104 @@ pub async fn receipt(
     })
 }
 
-/// Shows an entry, and writes its body to a file if requested.
+/// Shows an entry. If requested, writes its body to a file, or the value at `position` of a transaction.
 pub async fn get(
     global: &Global,
     session: &Session,
     key: EntryKey,
     body_out: Option<&Path>,
+    position: Option<u16>,
 ) -> Result<(), Failure> {
     let (receipt, verified) = receipt(session, key).await?;
+    let envelope = &verified.envelope;
     let found = entries::fetch(session, verified.leaf_index).await?;
-    let signed = found.entry.unwrap_or_default();
-    let body_shown = verified.envelope.body_len == 0 || !signed.body.is_empty();
+    let signed = v1::SignedEntry {
+        envelope: receipt.envelope.clone(),
+        ..found.entry.unwrap_or_default()
+    };
+    let body_shown = envelope.body_len == 0 || !signed.body.is_empty();
     let missing = if body_shown {
         verify::receipt(&session.chain, &receipt, Some(&signed.body)).map_err(rejected)?;
         None
     } else {
-        Some(Missing::of(session, &verified.id, &verified.envelope).await?)
+        Some(Missing::of(session, &verified.id, envelope).await?)
     };
+    transaction::check_served(envelope, &signed.body, &signed.values)
+        .map_err(|error| Failure::invalid_proof(format!("entry {}: {error}", verified.id)))?;
+    let recorded = [Recorded::at_leaf(envelope, &signed, verified.leaf_index)];
+    let mut prover = Values::new(session);
+    let mut values = prover.of(&recorded).await?;
+    prover.explain_missing(&recorded, &mut values).await?;
+    let values = values.pop().flatten();
     if let Some(path) = body_out {
         if let Some(missing) = missing {
             return Err(missing.into());
         }
-        let is_public = verified.envelope.visibility() == v1::Visibility::Public;
-        result_file::write(path, &signed.body, !is_public)?;
+        let content = match position {
+            Some(position) => value_at(&signed, values.as_ref(), position)?,
+            None => &signed.body,
+        };
+        result_file::write(
+            path,
+            content,
+            envelope.visibility() != v1::Visibility::Public,
+        )?;
     }
     let keys = verified.signers.iter().map(|(key, _)| key.clone());
     let names = AuthorNames::of(&session.chain, &authors::receipts(session, keys).await?)?;
-    let mut values = Values::new(session);
-    let value = values
-        .of_one(&verified.envelope, verified.leaf_index)
-        .await?;
-    note_unproven(&values);
+    let mut entry = EntryView::of(&names, &verified, &signed.body);
+    let mut facts = json::proof::entry(&verified, &signed.body);
+    if let Some(values) = &values {
+        add_values(&mut facts, &recorded[0], values);
+        if envelope.kind() == v1::EntryKind::Transaction {
+            entry.says = Some(writes::with_standings(values));
+        }
+    }
+    note_unproven(&prover);
     let view = RecordedEntryView {
-        entry: EntryView::of(&names, &verified, &signed.body),
+        entry,
         missing,
-        value,
+        values,
+        author_id: prover.author_id(&envelope.author).await?,
         height: found.height,
         timestamp_ms: found.timestamp_ms,
         certificate: Certificate::of(&verified.checkpoint),
     };
-    let facts = facts(&verified, &signed.body, view.value.as_ref());
     let json = view.json(json::proof::on_ledger(&session.chain, facts));
     output::print(global, &json, |_| view.table());
     Ok(())
 }
 
-/// The facts of the receipt, with what is proven besides about its value.
-fn facts(entry: &VerifiedEntry, body: &Bytes, value: Option<&ValueNow>) -> Value {
-    let mut facts = json::proof::entry(entry, body);
-    if let Some(value) = value {
-        facts[json::kv::KEY] = value.facts(body);
-        if let (Some(_), Some(not_shown)) = (&value.latest, facts["not_shown"].as_array_mut()) {
-            not_shown.retain(|one| one["key"] != NotShown::LaterVersions.key());
-        }
+/// The signed bytes of one value of a transaction.
+fn value_at<'a>(
+    entry: &'a v1::SignedEntry,
+    values: Option<&ValuesNow>,
+    position: u16,
+) -> Result<&'a Bytes, Failure> {
+    let index = usize::from(position);
+    let write = values.and_then(|values| values.writes.get(index));
+    let Some((value, write)) = entry.values.get(index).zip(write) else {
+        return Err(Failure::usage(format!(
+            "the entry is no transaction with a write at position {position}"
+        )));
+    };
+    write
+        .missing
+        .map_or(Ok(value), |missing| Err(missing.into()))
+}
+
+/// Adds to the facts of a receipt what is proven besides about its values.
+fn add_values(facts: &mut Value, entry: &Recorded<'_>, values: &ValuesNow) {
+    if let (Some(facts), Value::Object(more)) = (facts.as_object_mut(), values.facts(entry)) {
+        facts.extend(more);
     }
-    facts
+    let is_shown = |key: &Value| {
+        key == NotShown::TransactionValues.key()
+            || (key == NotShown::LaterVersions.key() && values.as_of_ms.is_some())
+    };
+    if let Some(not_shown) = facts["not_shown"].as_array_mut() {
+        not_shown.retain(|one| !is_shown(&one["key"]));
+    }
 }
 
 /// Says why it is unknown whether values still hold.

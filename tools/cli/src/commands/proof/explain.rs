@@ -18,6 +18,8 @@ use cairn_ledger::apps::lottery::facts::ApplicantFacts;
 use cairn_ledger::apps::lottery::{self, check};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::data::records::erased::ValueId;
+use cairn_ledger::edition::TRANSACTIONS;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::runtime::signers;
@@ -165,6 +167,9 @@ pub fn entry(chain: &Chain, receipt: &v1::Receipt, body: &Bytes) -> Result<Expla
         "the signers below signed it, and it was not changed since".to_owned(),
     ];
     proven.extend(included_body.map(|_| "the body in this file was signed".to_owned()));
+    if verified.envelope.kind() == v1::EntryKind::Transaction {
+        proven.push("all writes of this transaction took effect together".to_owned());
+    }
     let has_body = body.len() as u64 == verified.envelope.body_len;
     let not_shown = not_shown::of_receipt(verified.envelope.kind(), has_body);
     let facts = proof::entry(&verified, body);
@@ -277,6 +282,13 @@ pub fn kv(chain: &Chain, given: &v1::KvProof) -> Result<Explanation, Failure> {
             .map(versions::row)
             .map(|(version, said)| format!("{version}: {said}")),
     );
+    if let Some(approver) = name.approver.as_ref().filter(|_| name.latest().is_some()) {
+        let id = hex::encode(&approver.id);
+        proven.push(format!(
+            "the author's approver, {} ({id}), co-signed each of these versions",
+            approver.name
+        ));
+    }
     if name.latest().is_some() && name.has_all_versions() {
         proven.push("there was no other version".to_owned());
     }
@@ -296,11 +308,35 @@ fn absence(verified: &VerifiedValue) -> String {
         lottery::NAMESPACE => format!("there is no lottery {key}"),
         signers::NAMESPACE => format!("{key} is no author's id"),
         signers::KEY_NAMESPACE => format!("no author ever signed with {key}"),
-        code::ERASED_NAMESPACE => format!(
-            "no erasure names entry {key}; cairn entry get also says whether one of its kind covers it"
-        ),
+        code::ERASED_NAMESPACE => not_erased(verified),
         namespace => format!("the map holds nothing under ({namespace}, {key})"),
     }
+}
+
+fn not_erased(verified: &VerifiedValue) -> String {
+    let key = hex::encode(&verified.key);
+    if let Some(value) = value_in_transaction(&verified.key) {
+        return format!(
+            "no erasure names {value}; cairn entry get also says whether one of the kind named-value covers it"
+        );
+    }
+    if TRANSACTIONS.is_in(verified.checkpoint.header().rules_version) {
+        return format!(
+            "no erasure names the body of entry {key}; cairn entry get also says whether one of its kind covers it, \
+             and which values of a transaction are erased"
+        );
+    }
+    format!(
+        "no erasure names entry {key}; cairn entry get also says whether one of its kind covers it"
+    )
+}
+
+/// Describes a key in the namespace of erasures, if it is that of a value in a transaction.
+fn value_in_transaction(key: &[u8]) -> Option<String> {
+    let ValueId { entry_id, position } = ValueId::from_bytes(key.try_into().ok()?);
+    Some(format!(
+        "the value at position {position} of transaction {entry_id}"
+    ))
 }
 
 fn presence(
@@ -337,7 +373,14 @@ fn presence(
                 true => "its key was revoked".to_owned(),
                 false => format!("it signs with {}", hex::encode(&author.public_key)),
             };
-            vec![format!("{key} is the author {name}, as {role}; {signs}")]
+            let mut proven = vec![format!("{key} is the author {name}, as {role}; {signs}")];
+            if !author.approver.is_empty() {
+                let approver = hex::encode(&author.approver);
+                proven.push(format!(
+                    "the author {approver} must co-sign its register writes"
+                ));
+            }
+            proven
         }
         signers::KEY_NAMESPACE => {
             let owner: v1::AuthorKey = decode(value)?;
@@ -348,9 +391,9 @@ fn presence(
         code::ERASED_NAMESPACE => {
             let state: v1::ErasedState = decode(value)?;
             let leaf = state.leaf_index;
-            vec![format!(
-                "the body of entry {key} was erased, by leaf {leaf}"
-            )]
+            let erased = value_in_transaction(&verified.key);
+            let erased = erased.unwrap_or_else(|| format!("the body of entry {key}"));
+            vec![format!("{erased} was erased, by leaf {leaf}")]
         }
         namespace if decoded.is_object() => {
             vec![format!(

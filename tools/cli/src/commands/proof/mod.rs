@@ -17,6 +17,8 @@ use cairn_client::session::{self, Session, rejected};
 use cairn_client::{entries, file, json, system};
 use cairn_ledger::apps::health_codes::code;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::data::records::erased::has_restricted_body;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::encoding::file::FileError;
 use cairn_ledger::governance::epochs;
 use cairn_ledger::hash::Hash;
@@ -277,24 +279,26 @@ pub fn write(path: &Path, file: v1::ProofFile) -> Result<usize, Failure> {
     let bytes = verify::write_file(&file);
     // Whoever knows a health code can follow its holder's status.
     let has_code = (file.map_receipt.iter()).any(|receipt| receipt.namespace == code::NAMESPACE);
-    crate::result_file::write(path, &bytes, has_code || has_restricted_body(&file))?;
+    crate::result_file::write(path, &bytes, has_code || has_restricted_content(&file))?;
     Ok(bytes.len())
 }
 
-fn has_restricted_body(file: &v1::ProofFile) -> bool {
+/// Whether the file has a restricted body, or a restricted value of a transaction.
+fn has_restricted_content(file: &v1::ProofFile) -> bool {
+    let is_restricted = |envelope: &Bytes, body: &Bytes| {
+        let envelope = canonical::decode::<v1::Envelope>(envelope);
+        !body.is_empty() && envelope.is_ok_and(|envelope| has_restricted_body(&envelope))
+    };
+    let has_restricted_value = |version: &v1::KvVersion| {
+        let is_restricted_write = version.state.as_ref().is_some_and(|state| state.restricted);
+        (is_restricted_write && !version.value.is_empty())
+            || (version.entry.iter()).any(|entry| is_restricted(&entry.envelope, &entry.body))
+    };
     let pages = file.kv.iter().flat_map(|proof| &proof.pages);
-    let entries = pages
+    pages
         .flat_map(|page| &page.versions)
-        .flat_map(|version| &version.entry);
-    let of_receipt = (file.receipt.iter()).map(|receipt| (&receipt.envelope, &file.body));
-    let mut bodies = entries
-        .map(|entry| (&entry.envelope, &entry.body))
-        .chain(of_receipt);
-    bodies.any(|(envelope, body)| {
-        let envelope = cairn_ledger::encoding::canonical::decode::<v1::Envelope>(envelope);
-        !body.is_empty()
-            && envelope.is_ok_and(|envelope| envelope.visibility() != v1::Visibility::Public)
-    })
+        .any(has_restricted_value)
+        || (file.receipt.iter()).any(|receipt| is_restricted(&receipt.envelope, &file.body))
 }
 
 impl Verify {

@@ -1,4 +1,7 @@
-//! Prepares the erasure of the bodies of one kind, and says what it covers.
+//! Prepares the erasure of the bodies of one kind, and says what it covers. `versions` does that for single versions
+//! in a register.
+
+mod versions;
 
 use std::ops::Range;
 
@@ -20,6 +23,7 @@ use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, CodeStatus, EntryKind};
 
+pub use self::versions::{of_positions, of_versions};
 use crate::code::appeal;
 
 /// The bodies are counted if that reads at most so many blocks and entries, which takes seconds.
@@ -98,14 +102,17 @@ pub async fn refuse_in_use(session: &Session, kind: EntryKind, body: &[u8]) -> R
     }
 }
 
-/// The body of a draft that erases a kind.
+/// The body of a draft that erases a kind, or values in transactions.
 pub fn of_draft(entry: &v1::SignedEntry) -> Option<v1::BodyErasure> {
     let body: v1::BodyErasure = drafts::body_of(entry, EntryKind::BodyErasure).ok()?;
-    (body.kind != 0).then_some(body)
+    (body.kind != 0 || !body.values.is_empty()).then_some(body)
 }
 
 /// What the erasure covers by its own words, which the rules enforce.
 pub fn stated(erasure: &v1::BodyErasure) -> Vec<Bilingual> {
+    if erasure.kind == 0 {
+        return vec![versions::stated(erasure)];
+    }
     let (kind, last) = (kind_word(erasure.kind()), count(erasure.through_height));
     let all = Bilingual::new(
         format!(
@@ -126,8 +133,8 @@ pub fn stated(erasure: &v1::BodyErasure) -> Vec<Bilingual> {
     });
     let in_force = (erasure.kind() == EntryKind::NamedValue).then(|| {
         Bilingual::new(
-            "这包括所有单位不公开的登记内容及其名称，其中仍是最新版本的也不例外。",
-            "This covers the restricted values of all authors, with their names, even if a value is the latest version.",
+            "这包括所有单位不公开的登记内容及其名称，登记事务中的和仍是最新版本的也不例外。",
+            "This covers the restricted values of all authors, with their names, also in transactions, and even if a value is the latest version.",
         )
     });
     [all].into_iter().chain(awaited).chain(in_force).collect()
@@ -139,6 +146,10 @@ pub async fn covered(
     erasure: &v1::BodyErasure,
 ) -> Result<Vec<Bilingual>, Failure> {
     let mut told = stated(erasure);
+    if erasure.kind == 0 {
+        told.extend(versions::covered(session, erasure).await?);
+        return Ok(told);
+    }
     let earlier = erased_earlier(session, erasure).await?;
     if earlier.through_height > 0 {
         let reached = count(earlier.through_height);
@@ -240,8 +251,10 @@ async fn in_use(
         return Ok(None);
     };
     let before = timestamp(entries::fetch(session, *first).await?.timestamp_ms);
-    let ids = Vec::from_iter(cases.iter().take(MAX_NAMED).map(|(_, id)| id.to_string())).join(", ");
     let all = count(cases.len() as u64);
+    // A transaction can have several such values.
+    cases.dedup();
+    let ids = Vec::from_iter(cases.iter().take(MAX_NAMED).map(|(_, id)| id.to_string())).join(", ");
     Ok(Some(Bilingual::new(
         format!("{zh}，共 {all} 项，最早的是 {ids}。只清除 {before} 以前的内容，就不会涉及它们。"),
         format!(
@@ -250,7 +263,7 @@ async fn in_use(
     )))
 }
 
-/// The leaf and the id of each entry among these leaves whose restricted value is the latest version of its name.
+/// For each restricted value among these leaves that is the latest version of its name, its entry's leaf and id.
 async fn latest_values(
     session: &Session,
     erasure: &v1::BodyErasure,
@@ -272,10 +285,11 @@ async fn latest_values(
         {
             if let Ok(leaf) = found.outcome
                 && found.height <= erasure.through_height
-                && erasures::has_restricted_body(&found.envelope)
             {
-                entries.push((leaf, found.id));
-                name_hashes.push(Hash::from_slice(&found.envelope.subject).unwrap_or_default());
+                for write in found.writes().iter().filter(|write| !write.is_public) {
+                    entries.push((leaf, found.id));
+                    name_hashes.push(write.name_hash);
+                }
             }
         }
         let is_last = entries.len() < NAMES_AT_ONCE;
@@ -329,12 +343,37 @@ async fn added(
         ..Filter::default()
     };
     let mut search = Search::new(session, &filter, &()).await?;
-    let (mut restricted, mut public) = (0, 0);
+    let mut restricted = 0;
+    let mut public = 0;
+    let mut has_transactions = false;
     while let Some(found) = search.next().await? {
-        if heights.contains(&found.height) {
+        if !heights.contains(&found.height) {
+            continue;
+        }
+        if found.envelope.kind() == EntryKind::Transaction {
+            has_transactions = true;
+            for write in found.writes() {
+                restricted += u64::from(!write.is_public);
+                public += u64::from(write.is_public);
+            }
+        } else {
             restricted += u64::from(erasures::has_restricted_body(&found.envelope));
             public += u64::from(found.envelope.visibility() == v1::Visibility::Public);
         }
+    }
+    if has_transactions {
+        return Ok(Bilingual::new(
+            format!(
+                "区块 {from} 至 {to} 中，连同登记事务中的在内，有 {} 项登记内容不公开；另有 {} 项是公开的，不会清除。",
+                count(restricted),
+                count(public)
+            ),
+            format!(
+                "Blocks {from} to {to} have {}, including those in transactions, and {}, which no erasure covers.",
+                many(restricted, "restricted value"),
+                many(public, "public value")
+            ),
+        ));
     }
     Ok(Bilingual::new(
         format!(

@@ -1,0 +1,163 @@
+//! What is proven now about the writes of an entry, in words and for programs.
+
+use cairn_client::json::kv as json;
+use cairn_client::kv::Version;
+use cairn_client::language::Bilingual;
+use cairn_client::text::{count, timestamp};
+use cairn_ledger::apps::kv::recorded::RecordedWrite;
+use cairn_ledger::verify::facts::{AUTHOR_REVOKED, ValueStatus};
+use cairn_proto::v1::EntryKind;
+use serde_json::{Value, json};
+
+use super::entry::Recorded;
+use crate::missing::Missing;
+
+/// What is proven now about one write.
+#[derive(Debug)]
+pub struct WriteNow {
+    /// The write.
+    pub write: RecordedWrite,
+    /// `None`: the rules rejected the entry, so its value never held.
+    pub standing: Option<ValueStatus>,
+    /// The latest version, if that has replaced the only write of its entry.
+    pub replaced_by: Option<Box<Version>>,
+    /// Why the node has omitted the value. Of a value that is not the latest one, only
+    /// `Values::explain_missing` finds that out.
+    pub missing: Option<Missing>,
+}
+
+impl WriteNow {
+    /// Whether the value still holds.
+    pub fn remark(&self) -> Bilingual {
+        let zh = match self.standing {
+            None => "这个内容从未生效：记录被账本的规则拒绝".to_owned(),
+            Some(ValueStatus::Latest) => "这是该名称的最新版本".to_owned(),
+            Some(ValueStatus::Replaced(version)) => {
+                format!("这个内容已不再有效：它已被第 {version} 版取代")
+            }
+            Some(ValueStatus::MayBeReplaced) => {
+                "这个内容可能已不再有效：它可能已被新的版本（例如撤销）取代".to_owned()
+            }
+        };
+        let en = (self.standing).map_or(json::NEVER_HELD.to_owned(), |known| known.to_string());
+        Bilingual::new(zh, en)
+    }
+
+    /// The standing for programs.
+    pub fn standing_key(&self) -> &'static str {
+        self.standing.map_or("rejected", ValueStatus::key)
+    }
+
+    /// The facts for programs, after `Values::explain_missing`.
+    pub fn facts(&self) -> Value {
+        let mut facts = json::write(&self.write);
+        facts["standing"] = self.standing_key().into();
+        facts["latest_version"] = match self.standing {
+            Some(ValueStatus::Replaced(version)) => version.into(),
+            _ => Value::Null,
+        };
+        facts["state"] = json!(match self.missing {
+            None => "present",
+            Some(Missing::Erased(_)) => "erased",
+            Some(Missing::Withheld | Missing::NotSent) => "withheld",
+        });
+        facts["erased_at_leaf"] = self.missing.and_then(Missing::erased_by).into();
+        facts
+    }
+}
+
+/// What is proven now about the values in an entry.
+#[derive(Debug)]
+pub struct ValuesNow {
+    /// At least one, in the order of their positions.
+    pub writes: Vec<WriteNow>,
+    /// The time as of which the standings of all writes are proven.
+    pub as_of_ms: Option<u64>,
+    /// Whether the author's key is revoked.
+    pub author_revoked: bool,
+}
+
+impl ValuesNow {
+    /// What stands before the values: their standing, and then that their author is revoked.
+    pub fn remarks(&self) -> Vec<Bilingual> {
+        let revoked = self.author_revoked.then(|| {
+            Bilingual::new(
+                "该单位的密钥已被撤销，它登记的内容不再有人更新；如果密钥曾被盗用，其中一些可能是盗用者写入的",
+                AUTHOR_REVOKED,
+            )
+        });
+        [self.standing().1].into_iter().chain(revoked).collect()
+    }
+
+    /// Whether each value is proven to be the latest version of its name.
+    pub fn are_latest(&self) -> bool {
+        self.count_latest() == self.writes.len()
+    }
+
+    fn count_latest(&self) -> usize {
+        let is_latest = |write: &&WriteNow| write.standing == Some(ValueStatus::Latest);
+        self.writes.iter().filter(is_latest).count()
+    }
+
+    /// The standing of all values together, for programs and for people.
+    pub fn standing(&self) -> (&'static str, Bilingual) {
+        if let [only] = &self.writes[..] {
+            return (only.standing_key(), only.remark());
+        }
+        let all = count(self.writes.len() as u64);
+        let latest = self.count_latest();
+        let replaced = count((self.writes.len() - latest) as u64);
+        let (key, zh, en) = if self.writes.iter().all(|write| write.standing.is_none()) {
+            (
+                "rejected",
+                format!("这 {all} 项内容从未生效：记录被账本的规则拒绝"),
+                format!("these {all} values never held: the rules rejected their entry"),
+            )
+        } else if self.as_of_ms.is_none() {
+            (
+                ValueStatus::MayBeReplaced.key(),
+                format!("这 {all} 项内容可能已不再有效：它们可能已被新的版本（例如撤销）取代"),
+                format!(
+                    "these {all} values may no longer hold: later versions may have replaced them"
+                ),
+            )
+        } else if self.are_latest() {
+            (
+                ValueStatus::Latest.key(),
+                format!("这 {all} 项内容都是各自名称的最新版本"),
+                format!("each of these {all} values is the latest version of its name"),
+            )
+        } else {
+            (
+                if latest == 0 {
+                    "replaced"
+                } else {
+                    "partly-replaced"
+                },
+                format!("这 {all} 项内容中，有 {replaced} 项已被新的版本取代，不再有效"),
+                format!("later versions have replaced {replaced} of these {all} values"),
+            )
+        };
+        (key, Bilingual::new(zh, en))
+    }
+
+    /// The keys that the entry has beside its fields: `writes`, and `named_value` or `transaction`.
+    pub fn facts(&self, entry: &Recorded<'_>) -> Value {
+        let status = match &self.writes[..] {
+            [only] => only.standing,
+            _ => None,
+        };
+        let mut facts = json::of_entry(status, entry.envelope, &entry.body, &[]);
+        facts[json::WRITES_KEY] = self.writes.iter().map(WriteNow::facts).collect();
+        let key = match entry.envelope.kind() {
+            EntryKind::NamedValue => json::KEY,
+            _ => json::TRANSACTION_KEY,
+        };
+        let (standing, remark) = self.standing();
+        facts[key]["standing"] = standing.into();
+        facts[key]["remark"] = remark.en.into();
+        facts[key]["latest_as_of"] = self.as_of_ms.map(timestamp).into();
+        facts[key]["author_revoked"] = self.author_revoked.into();
+        facts
+    }
+}
