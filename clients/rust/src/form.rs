@@ -1,7 +1,7 @@
 //! Forms: the body of an entry as TOML text that people write and read.
 //!
-//! Forms are generated from the schema of the messages, so every kind of entry has one. An invalid
-//! value is rejected with the name of its field. The signed bytes are the canonical encoding of the
+//! Forms are generated from the schema of the messages, so every kind of entry has one, except for a transaction.
+//! An invalid value is rejected with the name of its field. The signed bytes are the canonical encoding of the
 //! form. Whether an entry is allowed is decided by the rules.
 //!
 //! Most fields may be omitted. A field whose absence would remove a limit has to be filled in, if only with "none".
@@ -23,7 +23,7 @@ use crate::failure::Failure;
 use crate::json::{duration, peer_id};
 use crate::text::timestamp;
 
-pub use cairn_json::words::{kind_word, parse_kind};
+pub use cairn_json::words::{kind_word, parse_form_kind, parse_kind};
 
 /// The value with which a form or a plan states that a limit does not apply.
 pub const NONE: &str = "none";
@@ -174,7 +174,7 @@ fn comment(text: &mut String, doc: &str) {
 pub fn read(text: &str) -> Result<(&'static EntryRow, Bytes), String> {
     let mut table: Table = parse_toml(text).map_err(|mistake| mistake.to_string())?;
     let kind = match table.remove(KIND) {
-        Some(Value::String(kind)) => parse_kind(&kind)?,
+        Some(Value::String(kind)) => parse_form_kind(&kind)?,
         _ => {
             return Err(format!(
                 "the form begins with its kind, on the first line, such as {KIND} = \"evidence\""
@@ -313,6 +313,10 @@ mod tests {
     fn every_kind_has_a_form_that_can_be_read_and_says_nothing_yet() {
         for kind in kinds::all() {
             let form = blank(kind);
+            if kind.kind == v1::EntryKind::Transaction {
+                assert!(read(&form).unwrap_err().contains("cairn kv put"));
+                continue;
+            }
             if kind.kind == v1::EntryKind::MandateGrant {
                 assert!(
                     read(&form)

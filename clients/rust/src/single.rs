@@ -106,7 +106,7 @@ pub async fn draft_of(
     fields: Map<String, Value>,
     public: Option<bool>,
 ) -> Result<Draft, Failure> {
-    let kind = words::parse_kind(kind).map_err(Failure::usage)?;
+    let kind = words::parse_form_kind(kind).map_err(Failure::usage)?;
     let genesis = &session.chain.genesis;
     let body = match kind.kind {
         EntryKind::LotteryOpen => {

@@ -29,10 +29,26 @@ pub fn role_word(role: Role) -> String {
 
 /// Finds an entry's kind by its spelling.
 pub fn parse_kind(text: &str) -> Result<&'static Kind, String> {
-    kinds::all()
+    find_kind(text, |_| true)
+}
+
+/// Like [`parse_kind`], for an entry that is made from a form or from fields. A transaction cannot be: its body has
+/// only the hashes of its values.
+pub fn parse_form_kind(text: &str) -> Result<&'static Kind, String> {
+    if text == kind_word(EntryKind::Transaction) {
+        let message = "a transaction cannot be made from a form or from fields; write values with cairn kv put, or with \
+                       put or transaction in a client library";
+        return Err(message.to_owned());
+    }
+    find_kind(text, |kind| kind != EntryKind::Transaction)
+}
+
+fn find_kind(text: &str, is_allowed: fn(EntryKind) -> bool) -> Result<&'static Kind, String> {
+    let allowed = || kinds::all().filter(|kind| is_allowed(kind.kind));
+    allowed()
         .find(|kind| kind_word(kind.kind) == text)
         .ok_or_else(|| {
-            let all: Vec<String> = kinds::all().map(|kind| kind_word(kind.kind)).collect();
+            let all: Vec<String> = allowed().map(|kind| kind_word(kind.kind)).collect();
             format!("kinds of entries are {}", all.join(", "))
         })
 }
