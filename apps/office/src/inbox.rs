@@ -12,7 +12,7 @@ use cairn_client::inbox::{self, Content, Credential, Received};
 use cairn_client::session::Session;
 use cairn_client::submit::{entry_id, is_checked, state_label};
 use cairn_client::{clock, drafts, file, single};
-use cairn_ledger::entry::{Signer, read_draft};
+use cairn_ledger::entry::{Draft, Signer, read_draft};
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, DraftAction, EntryKind, EntryState};
 
@@ -179,7 +179,11 @@ pub async fn renew(
         return refused(en, "这份草稿还没有过期，仍然可以签名。");
     }
     let (kind, visibility) = (envelope.kind(), envelope.visibility());
-    let entry = entries::compose(session, kind, visibility, expired.body.clone(), author).await?;
+    let draft = Draft {
+        values: expired.values.clone(),
+        ..drafts::prepare(session, kind, visibility, expired.body.clone())
+    };
+    let entry = entries::sign_as_author(session, draft, author).await?;
     if is_checked(&entry) {
         session.check(&entry).await?;
     }

@@ -1,12 +1,16 @@
 //! Drafts: entries that several parties sign, one after another, before they are submitted.
 //!
-//! A draft is one file without secrets. All signatures cover the same envelope, so nobody can
+//! A draft is one file without keys. All signatures cover the same envelope, so nobody can
 //! change what others signed. The rules decide who has to sign.
+//!
+//! Only its owner can read the file of a draft with restricted values of a register.
 
-use std::path::Path;
+use std::io::Write as _;
+use std::path::{Path, PathBuf};
 
 use bytes::Bytes;
-use cairn_ledger::data::admission;
+use cairn_ledger::apps::kv::{self, recorded};
+use cairn_ledger::data::{admission, transaction};
 use cairn_ledger::encoding::{canonical, file as text_form};
 use cairn_ledger::entry::{self, Signer};
 use cairn_ledger::governance::epochs::RestartBase;
@@ -21,7 +25,7 @@ use crate::session::Session;
 use crate::sign::{check_format, new_draft, sign_draft};
 use crate::submit::entry_id;
 use crate::text::fingerprint;
-use crate::{file, form, system};
+use crate::{file, form, private_file, system};
 
 /// What to do about a draft that cannot be read, in Chinese.
 const DAMAGED: &str = "这份草稿已损坏，或在签名后被改动过。请向起草单位重新索取。";
@@ -88,7 +92,35 @@ fn signer_of(signature: &v1::Signature) -> (Bytes, i32) {
     reason = "its callers say why they need no lock"
 )]
 pub fn write(path: &Path, entry: &v1::SignedEntry) -> Result<(), Failure> {
-    file::write(path, &entry::write_draft(entry))
+    let bytes = entry::write_draft(entry);
+    match private_target(path, entry) {
+        None => file::write(path, &bytes),
+        Some(target) => private_file::write(&target, |out| out.write_all(&bytes))
+            .map_err(|error| file::failed("write", path, &error)),
+    }
+}
+
+/// Replaces the content of a locked file by a draft, followed by `attachment`.
+fn update(
+    locked: &file::Locked,
+    entry: &v1::SignedEntry,
+    attachment: &[u8],
+) -> Result<(), Failure> {
+    let bytes = [&entry::write_draft(entry)[..], attachment].concat();
+    match private_target(locked.path(), entry) {
+        None => file::update(locked, &bytes),
+        Some(target) => private_file::update(&locked.beside(&target), |out| out.write_all(&bytes))
+            .map_err(|error| file::failed("write", locked.path(), &error)),
+    }
+}
+
+/// The file to which `path` leads, if it has to be private because the draft has restricted values.
+fn private_target(path: &Path, entry: &v1::SignedEntry) -> Option<PathBuf> {
+    let envelope: v1::Envelope = canonical::decode(&entry.envelope).ok()?;
+    let is_restricted = recorded::is_register_write(envelope.kind())
+        && envelope.visibility() != v1::Visibility::Public;
+    (is_restricted && !file::is_stream(path))
+        .then(|| path.canonicalize().unwrap_or_else(|_| path.to_owned()))
 }
 
 /// Writes a draft to its file, and keeps the signatures that others have added there since it was
@@ -113,10 +145,7 @@ pub fn merge(path: &Path, mut entry: v1::SignedEntry) -> Result<v1::SignedEntry,
     let base =
         bytes.and_then(|bytes| text_form::read::<v1::EpochChange>(RestartBase::LABEL, &bytes).ok());
     let base = base.map(|base| text_form::write(RestartBase::LABEL, &base));
-    file::update(
-        &locked,
-        &[entry::write_draft(&entry), base.unwrap_or_default()].concat(),
-    )?;
+    update(&locked, &entry, &base.unwrap_or_default())?;
     Ok(entry)
 }
 
@@ -135,10 +164,10 @@ pub fn write_new(path: &Path, entry: &v1::SignedEntry) -> Result<(), Failure> {
         ))
         .in_chinese("这个文件已经存在，不能覆盖。请另选一个文件。"));
     }
-    file::update(&locked, &entry::write_draft(entry))
+    update(&locked, entry, &[])
 }
 
-/// Reads a draft and verifies its signatures. Does not check its content.
+/// Reads a draft, and verifies that its signatures cover all of it. Does not ask whether the rules would accept it.
 pub fn read(path: &Path) -> Result<v1::SignedEntry, Failure> {
     decode(path, &file::read(path)?)
 }
@@ -165,7 +194,8 @@ pub fn digits(entry: &v1::SignedEntry) -> String {
     id.split(' ').take(3).collect::<Vec<_>>().join(" ")
 }
 
-/// Decodes a draft's envelope, and checks that it commits to the draft's body.
+/// Decodes a draft's envelope, and checks that it commits to the draft's body. Each value of a transaction must be the
+/// one that its write describes, so that a signer reads the names and versions that the signature covers.
 pub fn envelope(entry: &v1::SignedEntry) -> Result<v1::Envelope, Failure> {
     let envelope: v1::Envelope = canonical::decode(&entry.envelope).map_err(|error| {
         Failure::failed(format!("the draft's envelope: {error}")).in_chinese(DAMAGED)
@@ -173,6 +203,18 @@ pub fn envelope(entry: &v1::SignedEntry) -> Result<v1::Envelope, Failure> {
     if envelope.body_hash != cairn_ledger::hash::plain(&entry.body).0[..] {
         let message = "the draft's body is not the one that was signed";
         return Err(Failure::failed(message.to_owned()).in_chinese(DAMAGED));
+    }
+    let invalid = |problem: String| {
+        Failure::failed(format!(
+            "the draft's values are invalid: {problem}; ask its author for the draft again"
+        ))
+        .in_chinese(DAMAGED)
+    };
+    transaction::check(&envelope, &entry.body, &entry.values)
+        .map_err(|error| invalid(error.to_string()))?;
+    if envelope.kind() == v1::EntryKind::Transaction {
+        kv::check_values(&entry.body, &entry.values)
+            .map_err(|rejection| invalid(rejection.detail))?;
     }
     Ok(envelope)
 }

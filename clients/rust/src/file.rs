@@ -57,7 +57,7 @@ pub fn update(file: &Locked, bytes: &[u8]) -> std::result::Result<(), Failure> {
     write(file.path(), bytes)
 }
 
-fn failed(what: &str, path: &Path, error: &std::io::Error) -> Failure {
+pub(crate) fn failed(what: &str, path: &Path, error: &std::io::Error) -> Failure {
     Failure::failed(format!("cannot {what} {}: {error}", path.display())).in_chinese(format!(
         "无法读写文件 {}。请检查这个文件、它的权限和磁盘空间。",
         path.display()

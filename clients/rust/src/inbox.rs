@@ -53,7 +53,7 @@ pub struct Fetched {
     pub ids: BTreeSet<Hash>,
     /// The messages that were not known, the oldest first.
     pub messages: Vec<Received>,
-    /// The ids of messages that were left out because they are forged, or their sender is no longer registered.
+    /// The ids of messages that were left out because they are forged or malformed, or their sender is no longer registered.
     pub invalid: Vec<Hash>,
 }
 
@@ -179,9 +179,11 @@ async fn verify(
     let is_valid = match &message.content {
         Content::Draft(draft) => {
             let entry = draft.entry.clone().unwrap_or_default();
-            admission::admit(&session.chain, entry).is_ok_and(|entry| {
-                draft.action() != DraftAction::Withdraw || entry.author_key() == message.sender_key
-            })
+            drafts::envelope(&entry).is_ok()
+                && admission::admit(&session.chain, entry).is_ok_and(|entry| {
+                    draft.action() != DraftAction::Withdraw
+                        || entry.author_key() == message.sender_key
+                })
         }
         Content::Tags(tags) => {
             let session = session.at_any_age();

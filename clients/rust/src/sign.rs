@@ -1,6 +1,7 @@
 //! Prepares and signs entries. Nothing here contacts a node: [`submit`](crate::submit) does that.
 
 use bytes::Bytes;
+use cairn_ledger::apps::kv;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::engine::kinds;
 use cairn_ledger::entry::again::lifetime_ms;
@@ -31,21 +32,27 @@ pub fn sign_draft(
     approvers: &[&dyn Signer],
 ) -> Result<v1::SignedEntry, Failure> {
     check_format(draft.kind, &draft.body)?;
+    if draft.kind == v1::EntryKind::Transaction {
+        kv::check_values(&draft.body, &draft.values)
+            .map_err(|rejection| not_signed(rejection.reason, &rejection.detail))?;
+    }
     Ok(entry::compose_by(&chain.id, draft, author, approvers)?)
 }
 
 /// Fails if the rules would reject the format of this body. Even a rejected entry is stored on every node.
 pub fn check_format(kind: v1::EntryKind, body: &Bytes) -> Result<(), Failure> {
     let checked = kinds::of(kind).map_or(Ok(()), |kind| kind.check_body(body));
-    checked.map_err(|rejection| {
-        Failure::refused(
-            reject_reason(rejection.reason),
-            format!(
-                "the rules would reject this entry, so it was not signed: {}",
-                rejection_label(rejection.reason, &rejection.detail)
-            ),
-        )
-    })
+    checked.map_err(|rejection| not_signed(rejection.reason, &rejection.detail))
+}
+
+fn not_signed(reason: v1::RejectReason, detail: &str) -> Failure {
+    Failure::refused(
+        reject_reason(reason),
+        format!(
+            "the rules would reject this entry, so it was not signed: {}",
+            rejection_label(reason, detail)
+        ),
+    )
 }
 
 /// Prepares an entry for signing, with a random nonce, the default lifetime, and the visibility of

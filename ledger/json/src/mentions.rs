@@ -7,7 +7,8 @@ use serde_json::Value;
 use crate::write;
 
 /// The fields of bodies that hold ids of authors.
-const AUTHOR_FIELDS: [&str; 8] = [
+const AUTHOR_FIELDS: [&str; 9] = [
+    "approver",
     "author",
     "authority",
     "granters",

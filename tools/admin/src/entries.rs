@@ -11,7 +11,7 @@ use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
 use cairn_client::submit::{entry_id, is_checked};
-use cairn_client::{clock, drafts, file, form};
+use cairn_client::{clock, drafts, file, form, sign, single};
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::encoding::file::FileError;
 use cairn_ledger::engine::kinds::{self, Kind};
@@ -19,8 +19,8 @@ use cairn_ledger::entry::{self, Signer};
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 
-use crate::approvals;
 use crate::members::review;
+use crate::{approvals, approver};
 
 /// Writes an empty form. An existing file is never replaced, because somebody may have filled it in.
 pub fn write_form(kind: &Kind, out: &Path) -> Result<(), Failure> {
@@ -105,9 +105,24 @@ pub async fn compose(
     body: Bytes,
     author: &dyn Signer,
 ) -> Result<v1::SignedEntry, Failure> {
-    let entry = drafts::compose(session, kind, visibility, body, author)?;
+    sign_as_author(
+        session,
+        drafts::prepare(session, kind, visibility, body),
+        author,
+    )
+    .await
+}
+
+/// Like [`compose`], for a prepared entry, which may have values.
+pub async fn sign_as_author(
+    session: &Session,
+    draft: entry::Draft,
+    author: &dyn Signer,
+) -> Result<v1::SignedEntry, Failure> {
+    let entry = sign::sign_draft(&session.chain, draft, author, &[])?;
     clock::check(session, drafts::envelope(&entry)?.not_after_ms).await?;
     review::check_addresses(session, &entry).await?;
+    approver::check_edition(session, &entry).await?;
     Ok(entry)
 }
 
@@ -185,11 +200,25 @@ pub fn read_signed(path: &Path) -> Result<v1::SignedEntry, Failure> {
         read => read,
     };
     let is_form = std::str::from_utf8(&bytes).is_ok_and(|text| form::read(text).is_ok());
-    read.map_err(|error| match is_form {
+    let entry = read.map_err(|error| match is_form {
         true => {
             let message = format!("{name} is a form, not a draft; create and sign a draft first");
             Failure::failed(message).because(Cause::Form(path.to_owned()))
         }
         false => Failure::failed(format!("{name} is not a signed entry: {error}")),
-    })
+    })?;
+    drafts::envelope(&entry)
+        .map_err(|failure| failure.map(|message| format!("{name}: {message}")))?;
+    Ok(entry)
+}
+
+/// Fails if the rules would reject a transaction that was not submitted yet. A leader does not check the versions of a
+/// transaction, so the ledger would record the rejection, with its values.
+pub async fn check_transaction(session: &Session, entry: &v1::SignedEntry) -> Result<(), Failure> {
+    if drafts::envelope(entry)?.kind() == v1::EntryKind::Transaction
+        && !single::look_up(session, entry.clone()).await?.known
+    {
+        session.check(entry).await?;
+    }
+    Ok(())
 }

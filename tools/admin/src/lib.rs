@@ -13,16 +13,20 @@
 //! | `card` | files with an institution's name, address and public keys |
 //! | `entries` | entries of any kind, as drafts that several parties sign |
 //! | `approvals` | which approvals of a draft the rules accept |
+//! | `approver` | the registration of an author whose register writes need an approver |
+//! | `register_review` | what a draft writes to a register, and what that replaces |
 //! | `draft_state` | what a draft waits for |
 //! | `toml_file` | reads plans and cards |
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
 pub mod approvals;
+pub mod approver;
 pub mod card;
 pub mod draft_state;
 pub mod entries;
 pub mod genesis;
 pub mod members;
+pub mod register_review;
 pub mod rules;
 mod toml_file;

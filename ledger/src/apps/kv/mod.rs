@@ -22,6 +22,7 @@ pub(crate) mod rules;
 use cairn_proto::v1::{self, RejectReason};
 
 pub use put::{Prepared, Put, Writer, fitting, transaction};
+pub use rules::check_values;
 
 use crate::data::map;
 use crate::data::records::erased::ValueId;

@@ -71,12 +71,8 @@ fn transact(
     ctx.charge_light_work(allowance::WRITE * u64::from(count));
     let mut versions = Vec::with_capacity(body.writes.len());
     for (position, (write, value)) in (0..).zip(body.writes.iter().zip(entry.values)) {
-        let name_hash = check_write(ctx, entry, write, value).map_err(|rejection| {
-            Rejection::new(
-                rejection.reason,
-                format_args!("write {position}: {}", rejection.detail),
-            )
-        })?;
+        let name_hash = check_write(ctx, entry, write, value)
+            .map_err(|rejection| at_write(position, &rejection))?;
         let next = v1::KvState {
             version: write.version,
             commitment: write.commitment.clone(),
@@ -107,14 +103,39 @@ fn check_write(
     value: &Bytes,
 ) -> Result<Hash, Rejection> {
     let value: v1::NamedValue = decode_in_block(ctx, value)?;
-    check_value(&value, write.restricted)?;
+    check_value_of_write(&value, write)?;
     check_name_hash(entry, &value)?;
+    Ok(Hash::from_slice(&write.name_hash).unwrap_or_default())
+}
+
+/// Checks the values of a transaction as the rule does, as far as that needs no state. Clients do this before they
+/// sign or show a transaction, because even a rejected one is stored on every node.
+pub fn check_values(body: &Bytes, values: &[Bytes]) -> Result<(), Rejection> {
+    let writes = transaction::writes(body)
+        .map_err(|error| Rejection::new(RejectReason::BodyMalformed, error))?;
+    require_field(values.len() == writes.len(), "values: one for each write")?;
+    for (position, (write, value)) in (0..).zip(writes.iter().zip(values)) {
+        decoded(value)
+            .and_then(|value| check_value_of_write(&value, write))
+            .map_err(|rejection| at_write(position, &rejection))?;
+    }
+    Ok(())
+}
+
+fn at_write(position: u32, rejection: &Rejection) -> Rejection {
+    Rejection::new(
+        rejection.reason,
+        format_args!("write {position}: {}", rejection.detail),
+    )
+}
+
+fn check_value_of_write(value: &v1::NamedValue, write: &v1::Write) -> Decided {
+    check_value(value, write.restricted)?;
     require_with(
         value.name_hash == write.name_hash && value.version == write.version,
         RejectReason::SubjectMismatch,
         "the value must have the name_hash and the version of its write",
-    )?;
-    Ok(Hash::from_slice(&write.name_hash).unwrap_or_default())
+    )
 }
 
 fn check_fields(value: &v1::NamedValue) -> Decided {

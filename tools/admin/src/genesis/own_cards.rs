@@ -23,6 +23,8 @@ pub struct Match {
     pub raft_id: u64,
     /// How many authors it has besides the office.
     pub authors: usize,
+    /// Those of its authors, including the office, to which the genesis gives an approver. A card cannot specify one.
+    pub with_approver: Vec<v1::Author>,
 }
 
 /// Fails unless the genesis has each card as it is, and no other key under a name of these cards than the `accepted`
@@ -42,7 +44,13 @@ pub fn compare(
                 .iter()
                 .map(|it| format!("{}: {it}", path.display())),
         );
+        let with_approver = chain
+            .genesis
+            .authors
+            .iter()
+            .filter(|author| !author.approver.is_empty() && has_key(card, &author.public_key));
         matches.push(Match {
+            with_approver: with_approver.cloned().collect(),
             path: path.clone(),
             raft_id,
             authors: card.authors.len(),
@@ -157,16 +165,18 @@ fn other_keys<'a>(
     }
     for author in &chain.genesis.authors {
         let (key, name) = (&author.public_key, &author.name);
-        let has_it = |card: &Contents| {
-            card.member.office_key == key || card.authors.iter().any(|it| it.public_key == key)
-        };
-        if is_ours(name) && !cards.iter().any(has_it) {
+        if is_ours(name) && !cards.iter().any(|card| has_key(card, key)) {
             let whose = format!("the author \"{name}\" ({})", role_word(author.role()));
             add(key, format!("the key of {whose}"));
             add(&author.seed_key, format!("the seed_key of {whose}"));
         }
     }
     others
+}
+
+/// Whether this is the key of the card's office, or of one of its further authors.
+fn has_key(card: &Contents, key: &[u8]) -> bool {
+    card.member.office_key == key || card.authors.iter().any(|author| author.public_key == key)
 }
 
 /// Commands find an author by any such spelling of its name, and people read them as one. They also mistake letters

@@ -34,6 +34,8 @@ pub(super) struct Plan {
     #[serde(default)]
     author: Vec<Author>,
     #[serde(default)]
+    approval: Vec<Approval>,
+    #[serde(default)]
     mandate: Vec<Mandate>,
     mandate_policy: Option<OrNone<MandatePolicy>>,
     beacons: Option<Vec<String>>,
@@ -95,6 +97,14 @@ struct PrivateBeacon {
     group_hash: Bytes,
     /// Of a drand network. Neither its key nor its chain hash shows the scheme.
     scheme: Option<String>,
+}
+
+/// An author's approver. It is a table of its own, so that it also serves the authors on cards, which cannot choose one.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Approval {
+    author: NamedAuthor,
+    approver: NamedAuthor,
 }
 
 #[derive(Debug, Deserialize)]
@@ -169,6 +179,11 @@ impl Plan {
             });
         }
         authors.sort_by(|a, b| a.public_key.cmp(&b.public_key));
+        for approval in &self.approval {
+            approval
+                .apply(&mut authors)
+                .map_err(|problem| format!("approval: {problem}"))?;
+        }
         let policy = self.policy.format(&members, threshold)?;
         let mut mandate_policy = match self.mandate_policy {
             None => Some(office_granters(&members, &authors, policy.threshold)?),
@@ -230,6 +245,24 @@ fn office_granters(
     };
     let granters = members.iter().map(office).collect::<Result<_, _>>()?;
     Ok(v1::MandatePolicy { granters, required })
+}
+
+impl Approval {
+    fn apply(&self, authors: &mut [v1::Author]) -> Result<(), String> {
+        let key = self.author.key(authors, |_| true)?;
+        let approver = self.approver.key(authors, |_| true)?;
+        let author = authors.iter_mut().find(|author| author.public_key == key);
+        let author =
+            author.ok_or_else(|| format!("no author has the key {}", hex::encode(&key)))?;
+        if !author.approver.is_empty() {
+            return Err(format!(
+                "\"{}\" is listed twice, and an author has only one approver",
+                author.name
+            ));
+        }
+        author.approver = approver;
+        Ok(())
+    }
 }
 
 impl NamedAuthor {

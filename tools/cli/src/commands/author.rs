@@ -1,5 +1,7 @@
 //! `cairn author`: shows who may sign entries.
 
+use std::collections::BTreeMap;
+
 use cairn_audit::authors::{self, Origin, Registered};
 use cairn_client::json::words;
 use cairn_client::session;
@@ -45,6 +47,11 @@ struct AuthorView {
     epoch: Option<u64>,
     /// The leaf of the entry that registered it.
     leaf_index: Option<u64>,
+    /// The id of the author that must co-sign its register writes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    approver: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    approver_name: Option<String>,
 }
 
 /// Runs a command.
@@ -53,9 +60,21 @@ pub async fn run(global: &Global, Command::List { no_index }: Command) -> Result
     let bar = progress::bar(global, 0, "blocks");
     let all = authors::list(&session, !no_index, &bar).await?;
     bar.finish();
-    let mut views: Vec<AuthorView> = all.authors.iter().map(AuthorView::of).collect();
+    let names = BTreeMap::from_iter(
+        all.authors
+            .iter()
+            .map(|listed| (&listed.id[..], &listed.author.name[..])),
+    );
+    let mut views = Vec::from_iter(
+        all.authors
+            .iter()
+            .map(|listed| AuthorView::of(listed, &names)),
+    );
     views.sort_by(|a, b| (&a.role, &a.name).cmp(&(&b.role, &b.name)));
-    let header = ["name", "role", "key", "registered", "id"];
+    let mut header = vec!["name", "role", "key", "registered", "id"];
+    if views.iter().any(|view| view.approver.is_some()) {
+        header.push("approver");
+    }
     output::rows(global, &views, &header, AuthorView::row);
     let as_of_ms = all.checkpoint.latest_as_of_ms();
     output::note(format_args!(
@@ -73,6 +92,7 @@ impl AuthorView {
         Registered {
             id, author, origin, ..
         }: &Registered,
+        names: &BTreeMap<&[u8], &str>,
     ) -> AuthorView {
         let key = &author.public_key;
         let (registered_by, epoch, leaf_index) = match *origin {
@@ -93,6 +113,10 @@ impl AuthorView {
             registered_by,
             epoch,
             leaf_index,
+            approver: (!author.approver.is_empty()).then(|| hex::encode(&author.approver)),
+            approver_name: names
+                .get(&author.approver[..])
+                .map(|name| (*name).to_owned()),
         }
     }
 
@@ -102,12 +126,20 @@ impl AuthorView {
             (_, Some(leaf)) => format!("leaf {leaf}"),
             _ => self.registered_by.to_owned(),
         };
-        vec![
+        let mut row = vec![
             self.name.clone(),
             self.role.replace('-', " "),
             self.key_state.to_owned(),
             registered,
             self.id.clone(),
-        ]
+        ];
+        // Several authors can have the same name.
+        let name = self.approver_name.as_deref().unwrap_or_default();
+        row.extend(
+            self.approver
+                .as_ref()
+                .map(|id| format!("{name} {}…", &id[..16])),
+        );
+        row
     }
 }

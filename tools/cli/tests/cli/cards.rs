@@ -56,6 +56,64 @@ fn founded() -> (Scene, v1::Genesis) {
     (scene, genesis)
 }
 
+#[test]
+fn the_plan_gives_an_author_of_a_card_an_approver_and_its_office_is_told() {
+    let (scene, _) = founded();
+    let cards = ["Notary", "Housing office", "Institute"].map(|name| card(&scene, name));
+    let plan_file = scene.path("plan.toml");
+    let out = scene.path("approved.bin");
+    let mut args = vec![
+        "genesis",
+        "new",
+        "--threshold",
+        "3",
+        "--plan",
+        &plan_file,
+        "--out",
+        &out,
+    ];
+    args.extend(cards.iter().flat_map(|card| ["--card", card]));
+    let approval =
+        |approver: &str| format!("[[approval]]\nauthor = 'Institute'\napprover = '{approver}'\n");
+    for (plan, problem) in [
+        (
+            format!("rules_version = 9\n{}", approval("Notary")),
+            "needs edition 10",
+        ),
+        (approval("Institute"), "another author"),
+        (approval("Housing office"), "can mean"),
+        (approval("Notary").repeat(2), "listed twice"),
+    ] {
+        scene.write("plan.toml", format!("name = 'Housing'\n{plan}"));
+        let error = fails(&args, 1);
+        assert!(error.contains(problem), "{error}");
+    }
+    scene.write(
+        "plan.toml",
+        format!("name = 'Housing'\n{}", approval("Notary")),
+    );
+    json(&args);
+    let shown = |card| {
+        stdout_of(
+            &cairn(&["genesis", "show", &out, "--card", card])
+                .assert()
+                .success(),
+        )
+    };
+    let told = "of Institute (institute): Notary (notary) must approve every write";
+    let own = shown(&cards[2]);
+    let line = own.lines().find(|line| line.starts_with("your approver"));
+    assert!(
+        line.is_some_and(|line| line.contains(told) && line.contains("never be changed")),
+        "{own}"
+    );
+    let other = shown(&cards[0]);
+    assert!(
+        other.contains(told) && !other.contains("your approver"),
+        "{other}"
+    );
+}
+
 /// Writes a changed genesis, in the order that the format requires.
 fn forge(scene: &Scene, mut genesis: v1::Genesis) -> String {
     let authors = &mut genesis.authors;

@@ -9,7 +9,7 @@ use cairn_client::{authors, terms};
 use cairn_json::words::word;
 use cairn_ledger::hash::{self, Hash};
 use cairn_office::code::appeal;
-use cairn_proto::schema::{Described as _, Field, Kind, Mark, Schema};
+use cairn_proto::schema::{Field, Kind, Mark, Schema};
 use cairn_proto::v1;
 use maud::{Markup, html};
 use serde_json::{Map, Value};
@@ -78,13 +78,7 @@ impl BodyView {
             if mark == Some(Mark::Checksum) {
                 return None;
             }
-            let is_named_value =
-                std::ptr::eq(schema, v1::NamedValue::schema()) && field.name == "value";
-            let text = value.as_str().filter(|_| is_named_value);
-            let text = text.and_then(|digits| String::from_utf8(hex::decode(digits).ok()?).ok());
-            let shown =
-                text.map_or_else(|| self.value(field, mark, value), |text| untrusted(&text));
-            Some((field_label(self.msg, field), shown))
+            Some((field_label(self.msg, field), self.value(field, mark, value)))
         });
         present.collect()
     }
@@ -182,6 +176,7 @@ fn is_empty(value: &Value) -> bool {
 #[cfg(test)]
 mod tests {
     use cairn_ledger::engine::kinds;
+    use cairn_proto::schema::Described as _;
 
     use super::*;
 
@@ -199,8 +194,8 @@ mod tests {
     #[test]
     fn the_signer_sees_every_field_except_two_checksums() {
         let mut next: Vec<&Schema> = kinds::all().map(|kind| (kind.body)()).collect();
-        // Nobody signs this one at a desk: it has no form, and takes no approval.
-        next.retain(|schema| schema.name != "NamedValue");
+        // Writes to registers have a review of their own.
+        next.retain(|schema| !["NamedValue", "Transaction"].contains(&schema.name));
         let mut hidden = Vec::new();
         while let Some(schema) = next.pop() {
             for field in schema.fields {

@@ -38,7 +38,7 @@ impl Referent {
     pub fn of(field: &Field) -> Referent {
         match field.name {
             "notary" | "registrar" | "institute" | "authority" | "author" | "stations"
-            | "granters" => Referent::Authors,
+            | "granters" | "approver" => Referent::Authors,
             "order_id" | "corrects" | "correcting_order_id" => Referent::Order,
             "appeal_id" => Referent::Appeal,
             "region" => Referent::Region,

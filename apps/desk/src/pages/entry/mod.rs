@@ -12,6 +12,7 @@ use cairn_client::failure::Failure;
 use cairn_client::sign::check_format;
 use cairn_client::{evidence, form as forms};
 use cairn_keys::Purpose;
+use cairn_ledger::apps::kv::recorded::is_register_write;
 use cairn_ledger::engine::kinds;
 use cairn_ledger::hash::Hash;
 use cairn_office::erasure;
@@ -44,9 +45,9 @@ const ON_LOTTERY_PAGE: [EntryKind; 7] = [
     EntryKind::LotteryVoid,
 ];
 
-/// The fields of a value under a name are computed, so only programs put them.
+/// The fields of a write to a register are computed, so only programs make such entries.
 fn has_form(kind: EntryKind) -> bool {
-    kind != EntryKind::NamedValue
+    !is_register_write(kind)
 }
 
 fn with_form(name: &str) -> Result<&'static kinds::Kind, DeskError> {

@@ -3,6 +3,7 @@
 //! Everything is read from the signed content and from the proven state of the ledger. A draft has no
 //! description of its own that could say something else.
 
+use cairn_admin::approver;
 use cairn_admin::members::{granter_review, old_keys};
 use cairn_audit::lottery::state::{Proven, winners};
 use cairn_client::language::Bilingual;
@@ -20,7 +21,7 @@ use cairn_office::gate::gate_needs;
 use cairn_proto::v1::{self, ChoiceResult, EntryKind, RulingDecision};
 use maud::{Markup, html};
 
-use super::{effects, orders};
+use super::{effects, orders, register};
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::pages::content::body_view::BodyView;
@@ -111,8 +112,22 @@ pub async fn explain(
                 ..explainer.other(entry, kind).await?
             })
         }
+        EntryKind::NamedValue | EntryKind::Transaction => {
+            register::explain(msg, session, entry, leaf.is_some()).await
+        }
         _ => explainer.other(entry, kind).await,
     }?;
+    if let Some(id) = approver::of_draft(entry) {
+        let mut name = untrusted_str(&authors::name(session, &id).await?);
+        if name.is_empty() {
+            name = hex::encode(id);
+        }
+        let consequence = approver::consequence(&name);
+        explanation
+            .consequences
+            .push(consequence.in_language(msg.0).to_owned());
+        explanation.undo = msg.approver_is_final();
+    }
     if let Some(body) = erasure::of_draft(entry) {
         let notes = match leaf {
             None => erasure::covered(session, &body).await?,
@@ -142,7 +157,9 @@ pub async fn explain(
     if explanation.undo.is_empty() {
         explanation.undo = effects::undo(msg, kind);
     }
-    explanation.disclosure = visibility::consequence(msg, kind, envelope.visibility());
+    if explanation.disclosure.is_empty() {
+        explanation.disclosure = visibility::consequence(msg, kind, envelope.visibility());
+    }
     Ok(explanation)
 }
 

@@ -7,13 +7,14 @@
 //! A key signs only with the passphrases that this module returns.
 //!
 //! - `step`: holds a form until the person has confirmed its review.
-//! - `explain`: whom an entry concerns, and what changes. `orders` has that for health codes.
+//! - `explain`: whom an entry concerns, and what changes. `orders` has that for health codes, and `register` for values.
 //! - `effects`: for every kind, what it does and whether it can be undone.
 //! - `warnings`: what follows from the present state.
 
 mod effects;
 mod explain;
 mod orders;
+mod register;
 mod step;
 mod texts;
 mod warnings;

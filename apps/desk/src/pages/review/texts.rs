@@ -54,6 +54,30 @@ messages! {
     lacks_notice_period() "没有公示期：名单一旦锁定，发现错误也不能更正。" "There is no notice period: once the list is locked, no mistake in it can be corrected.";
     lacks_waiting_list() "没有候补名额：有人放弃或被取消资格时，房源无人递补。" "There is no waiting list: if a winner renounces or is disqualified, nobody can move up.";
 
+    // Registers.
+    writes_to_register(author, number) "写入{author}的登记簿（{number} 项）" "Write to the register of {author} (names: {number})";
+    write_number(number) "第 {number} 项" "Write {number}";
+    name_in_register() "名称" "Name";
+    version_of_value() "版本" "Version";
+    new_value() "内容" "Value";
+    replaces_value() "取代" "Replaces";
+    public_for_ever() "永久公开" "Public for ever";
+    value_is_restricted() "不公开" "Restricted";
+    value_is_binary() "这不是文字，以十六进制显示：" "This is not text, and is shown in hex:";
+    bytes_not_shown(number) "后面还有 {number} 字节没有显示。" "{number} more bytes are not shown.";
+    name_is_new() "无：这是新名称。" "Nothing: the name is new.";
+    replaced_version(number) "第 {number} 版：" "Version {number}:";
+    replaced_is_restricted(number) "第 {number} 版。它不公开，这里不显示。" "Version {number}, which is restricted and is not shown here.";
+    replaced_is_erased(number) "第 {number} 版。它已被清除。" "Version {number}, which was erased.";
+    replaced_is_unknown() "不知道：没有服务器证明这个名称的最新版本。" "Unknown: no node has proven the latest version.";
+    write_is_recorded() "这一项已经记入账本，是最新版本。" "This write is recorded already, and is the latest version.";
+    write_conflicts(expected, latest) "冲突：草稿以第 {expected} 版为准，而最新的是第 {latest} 版。" "Conflict: the draft expects version {expected}, but the latest version is {latest}.";
+    effect_of_writes() "每项内容成为该名称的最新版本。要么全部生效，要么都不生效。" "Each value becomes the latest version of its name. All writes take effect, or none.";
+    undone_by_later_version() "不能撤销。以后可以用新的版本取代，但这个版本留在历史中。" "It cannot be undone. A later version can replace a value, but this version stays in the history.";
+    writes_are_public(number, total) "{total} 项中有 {number} 项的名称和内容永久公开，永远不能清除。" "Public for ever, with name and value: {number} of {total}. They can never be erased.";
+    writes_are_restricted() "不公开的名称和内容，只有登记它的单位、批准单位、审计人员和服务器的运维人员能看到。任何人都能看到版本号，也能验证自己猜的名称对不对。" "Only the author, its approver, auditors and operators can read restricted names and values. Everybody sees their versions, and can test a guess of a name.";
+    approver_is_final() "这条记录不能删除，批准单位也永远不能更换。" "This entry stays, and the approver can never be changed.";
+
     // Health codes.
     corrects_to(number, status) "更正赋码决定：把 {number} 个健康码改为：{status}" "Correct an order, and set {number} health codes to: {status}";
     why_corrected() "更正的原因" "Why it is corrected";

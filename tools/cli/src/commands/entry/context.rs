@@ -1,5 +1,5 @@
 //! What a draft does not say itself: the names behind its ids, warnings about a lottery's rules, what it
-//! changes about the members and the granters, and what it erases.
+//! changes about the members and the granters, what it erases, and which values it replaces.
 //!
 //! The genesis names only the first authors. A node proves the names of later ones, and is asked only if
 //! the user named one, because drafts are also read and signed without a network.
@@ -9,12 +9,14 @@ use std::time::Duration;
 
 use cairn_admin::entries;
 use cairn_admin::members::{granter_review, old_keys, review};
+use cairn_admin::register_review::{self, Write};
 use cairn_audit::lottery::state::Proven;
 use cairn_client::authors::AuthorNames;
 use cairn_client::language::Bilingual;
 use cairn_client::session::{self, Session, read_genesis};
 use cairn_client::submit::entry_id;
 use cairn_client::{drafts, system};
+use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_office::code::order::effect;
 use cairn_office::erasure;
@@ -41,6 +43,8 @@ pub struct Context {
     pub warnings: Vec<String>,
     /// What it covers, if it erases a kind.
     pub erases: Vec<Bilingual>,
+    /// What it writes to a register.
+    pub writes: Vec<Write>,
     /// What it changes, if it is about members.
     pub review: Option<ReviewView>,
     /// What the keys can still do that it replaces or drops.
@@ -72,6 +76,7 @@ impl Context {
         };
         Ok(Context {
             erases,
+            writes: register_review::with_replaced(session, entry).await?,
             review,
             restart: None,
             is_node_silent: false,
@@ -81,6 +86,24 @@ impl Context {
             unnamed: "no registered author",
             warnings,
         })
+    }
+
+    /// Adds the restricted values that the draft replaces, if nodes show them to `key`.
+    pub async fn read_withheld(
+        &mut self,
+        session: &Session,
+        entry: &v1::SignedEntry,
+        key: &dyn Signer,
+    ) -> Result<(), Failure> {
+        match register_review::read_withheld(session, entry, &mut self.writes, key).await {
+            Err(failure) if !register_review::is_false_response(&failure) => {
+                output::note(format_args!(
+                    "note: the restricted values that the draft replaces are not shown: {failure}"
+                ));
+                Ok(())
+            }
+            read => read,
+        }
     }
 
     /// The context of the draft in the file `path`, which needs no node.
@@ -114,6 +137,7 @@ impl Context {
         let erasure = erasure::of_draft(entry);
         let mut offline = Context {
             erases: erasure.iter().flat_map(erasure::stated).collect(),
+            writes: register_review::of_draft(entry)?,
             names: names.unwrap_or_default(),
             unnamed: "name unknown here; before you sign, look it up with: cairn entry check",
             warnings: for_approver(entry),
@@ -137,6 +161,7 @@ impl Context {
         let needs_node = is_lottery
             || concerns_granters
             || erasure.is_some()
+            || !offline.writes.is_empty()
             || offline.review.is_some()
             || matches!(
                 drafts::envelope(entry)?.kind(),

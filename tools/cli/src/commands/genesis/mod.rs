@@ -31,7 +31,7 @@ const EXAMPLE: &str = r#"Examples:
 
 A plan with all possible keys:
   name = "Suzhou testnet"
-  rules_version = 9               # the edition of the rules (default: the newest)
+  rules_version = 10              # the edition of the rules (default: the newest)
   created_at_ms = 1790000000000   # (default: now)
   beacons = ["quicknet"]          # public beacons for lotteries (default: all known ones)
   # mandate_policy = "none"       # no granters: nobody can ever grant a mandate or erase a body
@@ -51,6 +51,10 @@ A plan with all possible keys:
   name = "Registrar"
   role = "registrar"              # or organiser, authority, health, or a member's role
   seed_key = "…"                  # optional, with seed_key_proof: to contribute to lotteries
+
+  [[approval]]                    # optional: who must co-sign an author's register writes, for ever
+  author = "Laboratory"           # an author of the plan or of a card, written like a granter below
+  approver = "Notary office"      # another author
 
   [[mandate]]                     # what an authority may order
   authority = "Health office"     # the institution whose author has the role authority, or that author's key

@@ -1,5 +1,6 @@
 //! Shows the content of a genesis, and marks what no institution's card vouches for.
 
+use cairn_admin::approver;
 use cairn_admin::genesis::Limits;
 use cairn_admin::genesis::own_cards::Match;
 use cairn_admin::members::losses;
@@ -52,6 +53,9 @@ struct MatchingCard {
     file: String,
     raft_id: u64,
     authors: usize,
+    /// Those of its authors to which the genesis gives an approver.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    with_approver: Vec<Author>,
 }
 
 #[derive(Debug, Serialize)]
@@ -75,6 +79,9 @@ struct Author {
     public_key: String,
     /// The seed key. Empty if the member does not contribute to lotteries.
     seed_key: String,
+    /// The id of the author that must co-sign its register writes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    approver: Option<String>,
 }
 
 #[derive(Debug, Serialize)]
@@ -135,6 +142,7 @@ impl GenesisView {
             file: card.path.display().to_string(),
             raft_id: card.raft_id,
             authors: card.authors,
+            with_approver: card.with_approver.iter().map(author).collect(),
         };
         GenesisView {
             chain_id: chain.id.to_string(),
@@ -163,6 +171,11 @@ impl GenesisView {
             line("by telephone", self.spoken.as_deref().unwrap_or(NO_DIGITS)),
         ];
         lines.extend(self.cards_line());
+        let own = self
+            .matching_cards
+            .iter()
+            .flat_map(|card| &card.with_approver);
+        lines.extend(own.filter_map(|author| self.approver_line("your approver", author)));
         lines.extend([
             line("name", &self.name),
             line("created", &self.created_at),
@@ -193,6 +206,11 @@ impl GenesisView {
             format!("{} ({}) {}{outside}{seed}", a.name, a.role, a.public_key)
         };
         lines.push(line("authors", joined(&self.authors, author)));
+        lines.extend(
+            self.authors
+                .iter()
+                .filter_map(|author| self.approver_line("approver", author)),
+        );
         let mandate = |it: &Mandate| it.label(&self.author_label(&it.authority));
         lines.push(line("mandates", joined(&self.mandates, mandate)));
         lines.push(line("mandates granted by", self.granters_label()));
@@ -228,6 +246,12 @@ impl GenesisView {
         };
         let cards = joined(&self.matching_cards, card);
         Some(line("your card", format!("{cards}\n{others}")))
+    }
+
+    fn approver_line(&self, title: &str, author: &Author) -> Option<(String, String)> {
+        let consequence = approver::consequence(&self.author_label(author.approver.as_ref()?));
+        let author = self.author_label(&author.public_key);
+        Some(line(title, format!("of {author}: {}", consequence.en)))
     }
 
     fn author_label(&self, key: &str) -> String {
@@ -321,6 +345,7 @@ fn author(author: &v1::Author) -> Author {
         role: role_label(author.role()),
         public_key: hex::encode(&author.public_key),
         seed_key: hex::encode(&author.seed_key),
+        approver: (!author.approver.is_empty()).then(|| hex::encode(&author.approver)),
     }
 }
 

@@ -154,7 +154,7 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
             if draft.is_withdrawn {
                 output::note("note: its author has withdrawn it");
             }
-            entry::show_draft(global, &mailbox.session, &draft.entry).await
+            entry::show_draft(global, &mailbox.session, &draft.entry, Some(&*mailbox.key)).await
         }
         Command::Get { item, out } => get(global, &item, out).await,
         Command::Sign { item, yes } => sign(global, &item, yes).await,
@@ -295,7 +295,7 @@ async fn sign(global: &Global, item: &Chosen, yes: bool) -> Result<(), Failure> 
         return Err(Failure::failed(message.to_owned()));
     }
     let (session, id) = (&mailbox.session, entry_id(&draft.entry));
-    entry::confirm_draft(global, session, &draft.entry, yes).await?;
+    entry::confirm_draft(global, session, &draft.entry, &*mailbox.key, yes).await?;
     let signed = office::sign(session, &mailbox.credential, draft.entry, &*mailbox.key).await?;
     let (state, awaits, leaf_index) = match signed {
         Signed::Recorded(status) => (

@@ -187,7 +187,7 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
             }
             let session = session().await?;
             match drafts::envelope(&draft)?.kind() {
-                EntryKind::AuthorRekey => entry::show_draft(global, &session, &draft).await,
+                EntryKind::AuthorRekey => entry::show_draft(global, &session, &draft, None).await,
                 _ => {
                     print_change(
                         global,

@@ -1,5 +1,6 @@
 //! `cairn desk` as a process, with the requests that a browser sends. `web/tests` uses a real browser.
 
+mod approvers;
 mod beacons;
 mod codes;
 mod counter;

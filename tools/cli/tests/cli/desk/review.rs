@@ -323,8 +323,9 @@ mod slow {
         );
         for language in ["zh", "en"] {
             let desk = Desk::of(&live, language, &["notary"]);
-            // That kind has no form.
-            for kind in kinds::all().filter(|it| it.kind != cairn_proto::v1::EntryKind::NamedValue)
+            // Writes to registers have no form.
+            for kind in kinds::all()
+                .filter(|kind| !cairn_ledger::apps::kv::recorded::is_register_write(kind.kind))
             {
                 let name = kind_word(kind.kind);
                 let documents = [

@@ -20,7 +20,7 @@ fn the_form_of_every_restricted_kind_warns_before_it_publishes() {
     for kind in kinds::all() {
         let name = form::kind_word(kind.kind);
         let page = desk.get(&format!("/entry/{name}"));
-        if name == "named-value" {
+        if name == "named-value" || name == "transaction" {
             assert!(page.starts_with("HTTP/1.1 422"), "it has no form");
             continue;
         }

@@ -2,20 +2,22 @@
 //!
 //! A draft is shown in words before it is signed. Keys stay on their own machines, and neither
 //! showing nor signing needs a node: `context` has what one adds. The rules decide who must sign; `cairn entry check` asks a
-//! node.
+//! node. `writes` shows the values of a register.
+
+mod writes;
 
 use std::path::{Path, PathBuf};
 
 use bytes::Bytes;
-use cairn_admin::approvals;
 use cairn_admin::entries::{self, Approvals};
 use cairn_admin::members::{losses, restart_review};
+use cairn_admin::{approvals, approver, register_review};
 use cairn_client::session::{self, Session, read_genesis};
 use cairn_client::submit::{entry_id, state_label};
 use cairn_client::{clock, drafts, form, key_file};
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::engine::kinds::{self, Kind};
-use cairn_ledger::entry::Signer as _;
+use cairn_ledger::entry::Signer;
 use cairn_office::gate::gate_needs;
 use cairn_office::lottery::general_form;
 use cairn_proto::v1;
@@ -31,12 +33,13 @@ use crate::global::{Format, Global, pinned_chain_id};
 use crate::output::{self, line, timestamp};
 use crate::restart::{MonitorCopy, RestartView, Review};
 use crate::review::{Gates, Granters, Losses, OldKeys, ReviewView};
+use writes::WritesView;
 
 /// `cairn entry new`
 #[derive(Debug, Args)]
 pub struct New {
     /// Kind of entry, such as evidence or lottery-void
-    #[arg(value_name = "KIND", value_parser = form::parse_kind)]
+    #[arg(value_name = "KIND", value_parser = form::parse_form_kind)]
     kind: &'static Kind,
     /// Write the form to this file instead of stdout
     #[arg(long, value_name = "FILE")]
@@ -94,8 +97,12 @@ struct DraftView {
     /// To compare the draft by telephone.
     digits: String,
     entry_kind: String,
-    /// The content in the format of a form.
-    form: String,
+    /// The content in the format of a form. A transaction has none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    form: Option<String>,
+    /// What it writes to a register.
+    #[serde(skip_serializing_if = "WritesView::is_empty")]
+    writes: WritesView,
     /// The authors that the form names by their ids.
     names: Vec<Named>,
     /// What to consider before signing.
@@ -174,16 +181,31 @@ impl DraftView {
             signed.trim_start().to_owned()
         };
         let disclosure = kind.disclosure(envelope.visibility());
+        let writes = WritesView(context.writes.clone());
+        let mut warnings = context.warnings.clone();
+        warnings.extend(writes.warning());
+        if let Some(id) = approver::of_draft(entry) {
+            let name = Some(names.get(&id)).filter(|name| !name.is_empty());
+            let name = name.map_or_else(|| hex::encode(&id), str::to_owned);
+            warnings.push(approver::consequence(&name).en);
+        }
+        let (form, public_part) = if kind.kind == v1::EntryKind::Transaction {
+            (None, writes.public_part())
+        } else {
+            let form = form::filled(kind, &entry.body).map_err(unreadable)?;
+            (Some(form), public_part(&disclosure))
+        };
         Ok(DraftView {
+            writes,
             public_fields: disclosure.public.iter().map(|field| field.name).collect(),
-            public_part: public_part(&disclosure),
+            public_part,
             entry_id: entry_id(entry).to_string(),
             digits: drafts::digits(entry),
             entry_kind: form::kind_word(kind.kind),
             names: entries::mentioned(entry)?.into_iter().map(named).collect(),
-            warnings: context.warnings.clone(),
+            warnings,
             erases: context.erases.iter().map(|it| it.en.clone()).collect(),
-            form: form::filled(kind, &entry.body).map_err(unreadable)?,
+            form,
             rows: first_serial(entry, kind.kind)?.map(rows_label),
             visibility: match envelope.visibility() {
                 v1::Visibility::Public => "public",
@@ -205,9 +227,15 @@ impl DraftView {
     fn table(&self) -> Vec<(String, String)> {
         // Whoever has just drafted a change of members needs to see what it changes, not all their keys.
         let is_summarised = self.is_new && self.review.as_ref().is_some_and(ReviewView::is_known);
-        let says = match is_summarised {
-            true => format!("{}; for the keys: cairn member diff DRAFT", self.entry_kind),
-            false => self.form.trim_end().to_owned(),
+        let says = match &self.form {
+            _ if is_summarised => {
+                format!("{}; for the keys: cairn member diff DRAFT", self.entry_kind)
+            }
+            Some(form) => form.trim_end().to_owned(),
+            None => format!(
+                "{}: all of these writes take effect, or none",
+                self.entry_kind
+            ),
         };
         let mut lines = vec![
             line("entry", &self.entry_id),
@@ -226,6 +254,7 @@ impl DraftView {
         if let Some(rows) = &self.rows {
             lines.insert(2, line("rows", rows));
         }
+        lines.splice(2..2, self.writes.table());
         // Last, next to the question whether to sign.
         lines.extend(self.review.iter().flat_map(ReviewView::table));
         lines.extend(self.erases.iter().map(|note| line("erases", note)));
@@ -445,13 +474,18 @@ pub async fn show(global: &Global, path: &Path) -> Result<(), Failure> {
     )
 }
 
-/// Shows a draft that is in no file.
+/// Shows a draft that is in no file. `key` reads the restricted values that the draft replaces.
 pub async fn show_draft(
     global: &Global,
     session: &Session,
     entry: &v1::SignedEntry,
+    key: Option<&dyn Signer>,
 ) -> Result<(), Failure> {
-    print_draft(global, &Context::proven(session, entry).await?, entry)
+    let mut context = Context::proven(session, entry).await?;
+    if let Some(key) = key {
+        context.read_withheld(session, entry, key).await?;
+    }
+    print_draft(global, &context, entry)
 }
 
 /// Shows a draft that is in no file, and asks whether to sign it, unless `yes` is given.
@@ -459,9 +493,13 @@ pub async fn confirm_draft(
     global: &Global,
     session: &Session,
     entry: &v1::SignedEntry,
+    key: &dyn Signer,
     yes: bool,
 ) -> Result<(), Failure> {
-    let context = Context::proven(session, entry).await?;
+    let mut context = Context::proven(session, entry).await?;
+    if !yes {
+        context.read_withheld(session, entry, key).await?;
+    }
     confirm(global, &context, entry, &Confirmation { yes })
 }
 
@@ -478,7 +516,15 @@ pub async fn sign(global: &Global, sign: Sign) -> Result<PathBuf, Failure> {
     }
     let entry = drafts::read(&sign.approve.draft)?;
     let key = key_file::author(&sign.approve.key)?;
-    let context = Context::of_file(global, &entry, &sign.approve.draft, &sign.copy).await?;
+    let mut context = Context::of_file(global, &entry, &sign.approve.draft, &sign.copy).await?;
+    if context
+        .writes
+        .iter()
+        .any(register_review::replaces_withheld)
+        && let Ok(session) = connect_briefly(global).await
+    {
+        context.read_withheld(&session, &entry, &*key).await?;
+    }
     if let Some(restart) = &context.restart {
         restart.check_key(&key.public_key()[..])?;
         restart.check_dropped(sign.leave_newer)?;
@@ -517,7 +563,8 @@ pub async fn check(global: &Global, path: &Path) -> Result<(), Failure> {
     Ok(())
 }
 
-/// The draft as it is submitted. A note names each approval that is omitted.
+/// The draft as it is submitted. A note names each approval that is omitted. Fails for a transaction that the rules
+/// would reject.
 pub(super) async fn without_wrong_approvals(
     session: &Session,
     entry: v1::SignedEntry,
@@ -529,5 +576,6 @@ pub(super) async fn without_wrong_approvals(
             "note: the approval by the key {key} is omitted, because the rules do not ask for it"
         ));
     }
+    entries::check_transaction(session, &accepted.entry).await?;
     Ok(accepted.entry)
 }

@@ -1,5 +1,7 @@
 //! `cairn inbox`: drafts and tags that travel through a node, and nodes that lie about them.
 
+pub mod approvers;
+
 use std::fs;
 use std::path::Path;
 
@@ -117,6 +119,26 @@ fn message(scene: &Scene, by: u8, content: Content) -> v1::SignedInboxMessage {
         .unwrap()
 }
 
+/// Stores a draft that the first of its readers sent before it expired.
+fn store_unchecked(live: &Live, readers: &[u8], entry: &v1::SignedEntry) {
+    let signed = message(live, readers[0], about_draft(entry, DraftAction::Share, ""));
+    let readers = Vec::from_iter(readers.iter().copied().map(crate::fake::genesis::public));
+    let mut old = Some(signed);
+    live.node
+        .hook(move |backend, request: v1::ListMessagesRequest| {
+            if let Some(signed) = old.take() {
+                let message = inbox::open(&backend.ledger.chain.id, &signed).unwrap();
+                let stored = v1::StoredInboxMessage {
+                    message: Some(signed),
+                    readers: readers.clone(),
+                    ..Default::default()
+                };
+                backend.inbox.push((message, stored));
+            }
+            backend.list_messages(request)
+        });
+}
+
 #[test]
 fn a_change_of_members_collects_signatures_and_a_refusal_and_is_recorded() {
     let live = Live::start();
@@ -175,21 +197,7 @@ fn a_withdrawn_draft_is_not_signed_and_an_expired_one_is_renewed_once() {
     let expired = grant(&live, now_ms() - 1);
     let (path, id) = file(&live, &expired);
     assert!(refused(&live, first, &["send", &path], 1).contains("EXPIRED"));
-    let signed = message(&live, first, about_draft(&expired, DraftAction::Share, ""));
-    let mut old = Some(signed);
-    live.node
-        .hook(move |backend, request: v1::ListMessagesRequest| {
-            if let Some(signed) = old.take() {
-                let message = inbox::open(&backend.ledger.chain.id, &signed).unwrap();
-                let stored = v1::StoredInboxMessage {
-                    message: Some(signed),
-                    readers: OFFICES.map(crate::fake::genesis::public).into(),
-                    ..Default::default()
-                };
-                backend.inbox.push((message, stored));
-            }
-            backend.list_messages(request)
-        });
+    store_unchecked(&live, &OFFICES, &expired);
     assert_eq!(states(&live, first), ["expired"]);
     assert!(refused(&live, second, &["renew", &id], 1).contains("only the author"));
     let renewed = run(&live, first, &["renew", &id]);
