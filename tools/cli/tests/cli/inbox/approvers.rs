@@ -285,6 +285,8 @@ fn a_file_of_either_kind_is_read_and_signed_without_a_node() {
             &path,
             "--key",
             &key,
+            "--timeout",
+            "1",
             "--chain-id",
             &live.id(),
             "--yes",
