@@ -38,6 +38,19 @@ pub enum RequiredAnswers {
     Two = 2,
 }
 
+impl RequiredAnswers {
+    /// What a search of a register tries in turn, before it reads the log.
+    pub(crate) fn best_first(session: &Session, without_index: bool) -> &'static [RequiredAnswers] {
+        if without_index {
+            &[]
+        } else if session.selector().nodes.count() == 1 {
+            &[RequiredAnswers::One]
+        } else {
+            &[RequiredAnswers::Two, RequiredAnswers::One]
+        }
+    }
+}
+
 /// A search of the log that one checkpoint certifies.
 pub struct IndexSearch<'a> {
     session: &'a Session,

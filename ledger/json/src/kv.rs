@@ -1,8 +1,9 @@
-//! Registers: the verified versions under a name, an author's present values, and the writes of an entry.
+//! Registers: the verified versions under a name, an author's present values and their changes, and the writes of an entry.
 
 use bytes::Bytes;
 use cairn_ledger::apps::kv::recorded::{self, RecordedWrite};
 use cairn_ledger::apps::kv::value_id;
+use cairn_ledger::verify::facts::watch::{Change, ChangedVersion, Event};
 use cairn_ledger::verify::facts::{Listing, ValueStatus};
 use cairn_ledger::verify::{Content, VerifiedName, Version};
 use cairn_proto::v1;
@@ -59,10 +60,66 @@ fn version(version: Option<&Version>) -> Value {
         "timestamp_ms": state.map(|state| state.timestamp_ms),
         "signed_by": version.map(|it| hex::encode(&it.signed_by)),
         "approved_by": version.and_then(|version| version.approved_by.as_ref()).map(hex::encode),
-        "erased_at_leaf": match content {
-            Some(Content::Erased(leaf_index)) => Some(leaf_index),
-            _ => None,
-        },
+        "erased_at_leaf": content.and_then(erased_at_leaf),
+    })
+}
+
+fn erased_at_leaf(content: &Content) -> Option<u64> {
+    match content {
+        Content::Erased(leaf_index) => Some(*leaf_index),
+        _ => None,
+    }
+}
+
+/// One change of a register. Every event has all keys, and those that do not apply are null.
+pub fn change(change: &Change) -> Value {
+    let mut facts = json!({
+        "event": change.event.key(),
+        "author": change.author.to_string(),
+        "leaf_index": change.entry.map(|(leaf_index, _)| leaf_index),
+        "entry_id": change.entry.map(|(_, entry_id)| entry_id.to_string()),
+        "signed_by": null,
+        "approved_by": null,
+        "latest_as_of_ms": null,
+        "cursor": change.cursor,
+        "rests_on": change.rests_on.key(),
+        "indexes": change.indexes,
+    });
+    facts["versions"] = change
+        .event
+        .versions()
+        .iter()
+        .map(changed_version)
+        .collect();
+    match &change.event {
+        Event::Write {
+            signed_by,
+            approved_by,
+            ..
+        } => {
+            facts["signed_by"] = hex::encode(signed_by).into();
+            facts["approved_by"] = approved_by.as_ref().map(hex::encode).into();
+        }
+        Event::Current { latest_as_of_ms } => facts["latest_as_of_ms"] = (*latest_as_of_ms).into(),
+        Event::Erasure { .. } | Event::KeyChange | Event::Revocation => {}
+    }
+    facts
+}
+
+fn changed_version(version: &ChangedVersion) -> Value {
+    let value = version.content.value();
+    json!({
+        "name_hash": version.name_hash.to_string(),
+        "name": version.name,
+        "version": version.version,
+        "state": version.content.key(),
+        "value": value.map(hex::encode),
+        "text": value.and_then(|value| str::from_utf8(value).ok()),
+        "is_public": version.is_public,
+        "entry_id": version.entry_id.to_string(),
+        "leaf_index": version.leaf_index,
+        "position": version.position,
+        "erased_at_leaf": erased_at_leaf(&version.content),
     })
 }
 

@@ -1,6 +1,7 @@
 //! An author's own register: values under names, with proofs of the latest one and of all versions.
 //!
-//! [`get`] and [`history`] trust no node, and [`list`] says what it relies on. The rule is in `cairn_ledger::apps::kv`.
+//! [`get`] and [`history`] trust no node, and [`list`] and [`watch`] say what they rely on.
+//! The rule is in `cairn_ledger::apps::kv`.
 
 mod latest;
 mod link;
@@ -8,6 +9,7 @@ mod list;
 mod own;
 mod put;
 mod refusals;
+mod watch;
 
 use cairn_json::proof;
 use cairn_ledger::apps::kv::check_name;
@@ -24,6 +26,7 @@ use tonic::{Code, Status};
 
 pub use cairn_ledger::apps::kv::Put;
 pub use cairn_ledger::apps::kv::decide::{Basis, Decision, Outcome, Write};
+pub use cairn_ledger::verify::facts::watch::{Change, ChangedVersion, Event};
 pub use cairn_ledger::verify::facts::{Listing, RestsOn};
 pub use cairn_ledger::verify::{Content, VerifiedName, Version};
 pub use latest::latest;
@@ -32,6 +35,7 @@ pub use list::{ListOptions, list};
 pub use put::{Call, Row};
 pub use put::{PutOptions, Written, put, put_all};
 pub use refusals::check_rows;
+pub use watch::{Watch, WatchOptions, watch};
 
 use crate::cause_key::{OLD_ANSWER, WRONG_ANSWER};
 use crate::failure::Failure;

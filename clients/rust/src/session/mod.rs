@@ -531,6 +531,26 @@ impl Session {
     }
 }
 
+/// Fails like a node that is behind if the certificate covers fewer than `min_tree_size` entries. The call is then
+/// retried, also at other nodes.
+pub(crate) fn check_size(
+    certificate: &CertifiedCheckpoint,
+    min_tree_size: u64,
+) -> Result<(), Status> {
+    let size = certificate.header().tree_size;
+    if size >= min_tree_size {
+        return Ok(());
+    }
+    let message =
+        format!("its certificate covers {size} entries, and this read needs {min_tree_size}");
+    let details = ErrorDetails::with_error_info("SIZE_NOT_REACHED", "cairn", []);
+    Err(Status::with_error_details(
+        Code::Unavailable,
+        message,
+        details,
+    ))
+}
+
 /// Whether a node did not prove its answer.
 pub(crate) fn is_unproven(failure: &Failure) -> bool {
     matches!(

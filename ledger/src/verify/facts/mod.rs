@@ -5,7 +5,8 @@
 //!
 //! - A health code's status: [`CodeFacts`], and [`ReleaseFacts`] for its release by check-ins.
 //! - A lottery: [`lottery()`]. An applicant: [`crate::apps::lottery::facts`], and [`PrizeFacts`] for the prize.
-//! - A register: whether an entry's value still holds (`ValueStatus`), and an author's [`Listing`].
+//! - A register: whether an entry's value still holds (`ValueStatus`), an author's [`Listing`], and its changes
+//!   ([`watch`]).
 //! - The time for which a proof file is read: [`ReadingTime`].
 //! - What a proof does not show: [`not_shown`].
 
@@ -15,6 +16,7 @@ pub mod not_shown;
 mod register;
 mod release;
 mod time;
+pub mod watch;
 
 pub use code::{CodeFacts, EffectiveStatus, SetBy};
 pub use lottery::{PrizeFacts, lottery};

@@ -86,8 +86,8 @@ pub struct Listing {
     pub latest_as_of_ms: u64,
 }
 
-/// What shows that a listing lacks no name. The map cannot, because its keys are hashes.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+/// What shows that a listing lacks no name. The map cannot, because its keys are hashes. The strongest comes first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum RestsOn {
     /// The whole log was read and verified.
     Log,
@@ -98,6 +98,29 @@ pub enum RestsOn {
 }
 
 impl RestsOn {
+    /// What a search rests on to which the indexes of so many institutions have responded.
+    pub fn from_indexes(institutions: usize) -> RestsOn {
+        if institutions < 2 {
+            RestsOn::OneIndex
+        } else {
+            RestsOn::TwoIndexes
+        }
+    }
+
+    /// Says why no `item`, such as "name", is missing. `indexes` are the institutions that have responded.
+    pub fn completeness(self, item: &str, indexes: &[String]) -> String {
+        let indexes = indexes.join(", ");
+        match self {
+            RestsOn::Log => format!("it is proven that no {item} is missing"),
+            RestsOn::TwoIndexes => format!(
+                "no {item} is missing unless two institutions leave it out of their indexes ({indexes})"
+            ),
+            RestsOn::OneIndex => format!(
+                "no {item} is missing unless one institution leaves it out of its index ({indexes})"
+            ),
+        }
+    }
+
     /// The name for programs.
     pub fn key(self) -> &'static str {
         match self {
@@ -139,15 +162,6 @@ impl Listing {
 
     /// Says what the completeness rests on.
     pub fn completeness(&self) -> String {
-        let indexes = self.indexes.join(", ");
-        match self.rests_on {
-            RestsOn::Log => "it is proven that no name is missing".to_owned(),
-            RestsOn::TwoIndexes => format!(
-                "no name is missing unless two institutions leave it out of their indexes ({indexes})"
-            ),
-            RestsOn::OneIndex => format!(
-                "no name is missing unless one institution leaves it out of its index ({indexes})"
-            ),
-        }
+        self.rests_on.completeness("name", &self.indexes)
     }
 }

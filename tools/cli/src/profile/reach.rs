@@ -49,12 +49,17 @@ const CONDITIONS: &[(&str, &str, Condition)] = &[
     ("kv get", "key", Requires(&["read-own"])),
     ("kv history", "key", Requires(&["read-own"])),
     ("kv list", "key", Requires(&["read-own"])),
+    ("kv watch", "key", Requires(&["read-own"])),
     // None. Restricted values are shown only if the command line asks for them.
     ("kv get", "read-own", Never),
     ("kv history", "read-own", Never),
     ("kv list", "read-own", Never),
     ("kv list", "restricted-out", Never),
     ("kv put", "read-own", Never),
+    ("kv watch", "read-own", Never),
+    // `audit follow`. The watch would stop, and a stored cursor would skip or repeat changes.
+    ("kv watch", "once", Never),
+    ("kv watch", "cursor", Never),
     // None. The previous list is another one each time.
     ("kv put", "previous", Never),
     ("kv put", "previous-sheet", Never),
@@ -181,6 +186,7 @@ const FILTERS: &[(&str, &[&str])] = &[
     ),
     ("intake list", &["open"]),
     ("kv list", &["prefix"]),
+    ("kv watch", &["prefix"]),
     ("lottery results", &["attempt", "tier", "ranks"]),
     ("lottery sms", &["to"]),
 ];

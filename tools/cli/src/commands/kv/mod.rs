@@ -1,11 +1,12 @@
-//! `cairn kv`: an author's own register. `put` writes values under names, `read` proves them, and `list`
-//! shows all.
+//! `cairn kv`: an author's own register. `put` writes values under names, `read` proves them, `list`
+//! shows all, and `watch` follows their changes.
 
 mod link;
 mod list;
 mod outcomes;
 mod put;
 mod read;
+mod watch;
 mod whose;
 
 use clap::Subcommand;
@@ -57,6 +58,16 @@ Examples:
   cairn kv list --author \"Licensing Office\" --out licences.csv --page https://notary.example:7401
   cairn kv list --read-own --key laboratory.key --restricted-out results.csv")]
     List(list::Args),
+    /// Print each verified change of an author's register, and wait for more
+    #[command(after_help = "\
+With -o json, each change is one line with a cursor, and a transaction is one change. Store the cursor together with
+the change, and pass it to --cursor to resume. The event \"current\" says that all changes up to its time are printed.
+The command fails if no node has a recent certificate.
+
+Examples:
+  cairn kv watch --author \"Licensing Office\" --prefix licence/
+  cairn kv watch --author \"Licensing Office\" --cursor \"$cursor\" --once -o json")]
+    Watch(watch::Args),
     /// Write the link or QR code with which anybody sees a name's present value on the page
     #[command(after_help = "\
 The link names the ledger and the author's id, so it outlasts a change of key. For the links of all names, use
@@ -74,6 +85,7 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
         Command::Get(get) => get.run(global).await,
         Command::History(name) => name.history(global).await,
         Command::List(args) => args.run(global).await,
+        Command::Watch(args) => args.run(global).await,
         Command::Link(args) => args.run(global).await,
     }
 }

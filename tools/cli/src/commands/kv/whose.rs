@@ -1,4 +1,4 @@
-//! The flags that say whose register is read, and how: shared by `get`, `history`, `list` and `link`.
+//! The flags that say whose register is read, and how: shared by `get`, `history`, `list`, `watch` and `link`.
 
 use std::path::PathBuf;
 
