@@ -106,7 +106,12 @@ pub struct Record {
 pub async fn find(session: &Session, document: &Hash) -> Result<Found, Failure> {
     let any_age = session.at_any_age();
     let found = any_age.proven_message(NAMESPACE, document.as_bytes());
-    let (state, checkpoint): (Option<v1::EvidenceState>, _) = found.await?;
+    let (mut state, mut checkpoint): (Option<v1::EvidenceState>, _) = found.await?;
+    if state.is_none() && checkpoint.header().tree_size < session.min_tree_size().await?.0 {
+        (state, checkpoint) = session
+            .proven_message(NAMESPACE, document.as_bytes())
+            .await?;
+    }
     let record = match state {
         None => {
             session.check_age(&checkpoint)?;

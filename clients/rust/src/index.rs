@@ -14,11 +14,12 @@ use cairn_proto::v1::index_service_client::IndexServiceClient;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use tokio::time::{Instant, sleep, timeout_at};
+use tonic::transport::Channel;
+use tonic::{Response, Status};
 use tonic_types::StatusExt as _;
 
 use crate::failure::Failure;
 use crate::inclusion;
-use crate::nodes::Link;
 use crate::progress::Progress;
 use crate::session::Session;
 
@@ -165,54 +166,82 @@ impl<'a> IndexSearch<'a> {
     }
 
     async fn ask_all(&self) -> Option<BTreeMap<String, Vec<u64>>> {
-        let (nodes, chain_id) = (&self.session.selector().nodes, &self.session.chain.id);
         let members = self.session.members_of(self.checkpoint.header().epoch)?;
-        let links = [vec![nodes.link()], nodes.other_links(nodes.link())].concat();
-        let mut calls: FuturesUnordered<_> = links.into_iter().map(|link| self.ask(link)).collect();
-        let (mut answers, mut until) = (
-            BTreeMap::new(),
-            Instant::now() + TIMEOUT.min(nodes.timeout() / 2),
-        );
-        while answers.len() < RequiredAnswers::Two as usize
-            && let Ok(Some(answer)) = timeout_at(until, calls.next()).await
-        {
-            if let Some(answer) = answer
-                && let Some(member) = index::verify(
-                    &members,
-                    chain_id,
-                    self.checkpoint.log_root(),
-                    &self.request,
-                    &answer,
-                )
-            {
-                answers.insert(member.institution.clone(), answer.leaf_indexes);
-                if self.needs == RequiredAnswers::One {
-                    until = Instant::now() + GRACE;
-                }
-            }
-        }
-        (answers.len() >= self.needs as usize).then_some(answers)
+        let call = |channel| async move {
+            IndexServiceClient::new(channel)
+                .list_leaves(self.request.clone())
+                .await
+        };
+        let verify = |response: v1::ListLeavesResponse| {
+            let chain_id = &self.session.chain.id;
+            let root = self.checkpoint.log_root();
+            let member = index::verify(&members, chain_id, root, &self.request, &response)?;
+            Some((member.institution.clone(), response.leaf_indexes))
+        };
+        ask_institutions(self.session, self.needs, call, verify).await
     }
+}
 
-    async fn ask(&self, link: Link) -> Option<v1::ListLeavesResponse> {
-        // A replica has no index, and need not learn what is searched for.
-        let node = self
-            .session
-            .selector()
-            .nodes
-            .member_channel(link)
+/// One page of an author's names from each institution. `None`: too few respond.
+pub(crate) async fn names(
+    session: &Session,
+    checkpoint: &CertifiedCheckpoint,
+    request: &v1::ListNamesRequest,
+    needs: RequiredAnswers,
+) -> Option<BTreeMap<String, v1::ListNamesResponse>> {
+    let members = session.members_of(checkpoint.header().epoch)?;
+    let call = |channel| async move {
+        IndexServiceClient::new(channel)
+            .list_names(request.clone())
             .await
-            .ok()?;
-        let (mut client, mut pauses) =
-            (IndexServiceClient::new(node.channel), PAUSES_MS.into_iter());
+    };
+    let verify = |response: v1::ListNamesResponse| {
+        let root = checkpoint.log_root();
+        let member = index::names::verify(&members, &session.chain.id, root, request, &response)?;
+        Some((member.institution.clone(), response))
+    };
+    ask_institutions(session, needs, call, verify).await
+}
+
+/// Asks all nodes, and returns the responses of the first two institutions. `verify` says who has signed one.
+async fn ask_institutions<R, T, F>(
+    session: &Session,
+    needs: RequiredAnswers,
+    call: impl Fn(Channel) -> F,
+    verify: impl Fn(R) -> Option<(String, T)>,
+) -> Option<BTreeMap<String, T>>
+where
+    F: Future<Output = Result<Response<R>, Status>>,
+{
+    let nodes = &session.selector().nodes;
+    let call = &call;
+    let ask = move |link| async move {
+        // A replica has no index, and need not learn what is searched for.
+        let channel = nodes.member_channel(link).await.ok()?.channel;
+        let mut pauses = PAUSES_MS.into_iter();
         loop {
-            match client.list_leaves(self.request.clone()).await {
-                Ok(answer) => return Some(answer.into_inner()),
+            match call(channel.clone()).await {
+                Ok(response) => return Some(response.into_inner()),
                 Err(status) => status.get_details_retry_info()?,
             };
             sleep(Duration::from_millis(pauses.next()?)).await;
         }
+    };
+    let links = [vec![nodes.link()], nodes.other_links(nodes.link())].concat();
+    let mut calls: FuturesUnordered<_> = links.into_iter().map(ask).collect();
+    let mut responses = BTreeMap::new();
+    let mut until = Instant::now() + TIMEOUT.min(nodes.timeout() / 2);
+    while responses.len() < RequiredAnswers::Two as usize
+        && let Ok(Some(response)) = timeout_at(until, calls.next()).await
+    {
+        if let Some((institution, response)) = response.and_then(&verify) {
+            responses.insert(institution, response);
+            if needs == RequiredAnswers::One {
+                until = Instant::now() + GRACE;
+            }
+        }
     }
+    (responses.len() >= needs as usize).then_some(responses)
 }
 
 /// Like [`fetch`], with what their proofs show.

@@ -107,9 +107,13 @@ async fn of_applicant_once(
         lottery_id: lottery_id.to_bytes(),
         serial,
     };
+    let min = session.min_tree_size().await?;
     let answer = session.retry("asking for the applicant's proof", async |channel| {
         let mut client = lottery_client(channel);
-        client.get_applicant_proof(request.clone()).await
+        let response = client.get_applicant_proof(request.clone()).await?;
+        let proof = response.get_ref().proof.as_ref();
+        min.check(proof.and_then(|proof| proof.checkpoint.as_ref()))?;
+        Ok(response)
     });
     let mut proof = answer.await?.into_inner().proof.unwrap_or_default();
     session

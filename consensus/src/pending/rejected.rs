@@ -49,7 +49,7 @@ pub enum SubmitRejected {
     /// The author has used up its hourly quota. Blocks leave out its entries until the next full
     /// hour.
     #[error(
-        "the author's hourly quota is used up (rejected entries count too); fix what was rejected, and submit again after the next full hour"
+        "the author's hourly quota is used up (rejected entries count too); submit again after the next full hour"
     )]
     AllowanceSpent,
     /// The ledger's edition of the rules does not know the entry's kind, or one of its fields.

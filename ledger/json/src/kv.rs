@@ -4,7 +4,7 @@ use bytes::Bytes;
 use cairn_ledger::apps::kv::recorded::{self, RecordedWrite};
 use cairn_ledger::apps::kv::value_id;
 use cairn_ledger::verify::facts::watch::{Change, ChangedVersion, Event};
-use cairn_ledger::verify::facts::{Listing, ValueStatus};
+use cairn_ledger::verify::facts::{Listed, Listing, ValueStatus};
 use cairn_ledger::verify::{Content, VerifiedName, Version};
 use cairn_proto::v1;
 use serde_json::{Value, json};
@@ -125,13 +125,43 @@ fn changed_version(version: &ChangedVersion) -> Value {
 
 /// An author's present values.
 pub fn listing(listing: &Listing) -> Value {
-    let value = |(name, latest)| joined(json!({ "name": name }), version(Some(latest)));
+    let mut facts = listing_summary(listing);
+    let values = listing.values.iter();
+    facts["values"] = values.map(|(name, latest)| listed(name, latest)).collect();
+    facts
+}
+
+/// One item of the `values` of a listing.
+pub fn listed(name: &str, latest: &Listed) -> Value {
+    json!({
+        "name": name,
+        "version": latest.version,
+        "state": "present",
+        "value": hex::encode(&latest.value),
+        "text": str::from_utf8(&latest.value).ok(),
+        "is_public": latest.is_public,
+        "commitment": latest.commitment.to_string(),
+        "entry_id": latest.entry_id.to_string(),
+        "leaf_index": latest.leaf_index,
+        "position": latest.position,
+        "timestamp_ms": latest.timestamp_ms,
+        "signed_by": latest.signed_by.to_string(),
+        "approved_by": latest.approved_by.map(|key| key.to_string()),
+        "erased_at_leaf": null,
+    })
+}
+
+/// A listing with empty `values`, for a caller that writes them one by one. As a [`Value`], each takes about 2 kB.
+pub fn listing_summary(listing: &Listing) -> Value {
+    let approver = listing.approver.as_ref();
     json!({
         "author": hex::encode(&listing.author),
         "author_name": listing.author_name,
         "author_revoked": listing.author_revoked,
+        "approver": approver.map(|approver| hex::encode(&approver.id)),
+        "approver_name": approver.map(|approver| &approver.name),
         "prefix": listing.prefix,
-        "values": listing.values.iter().map(value).collect::<Value>(),
+        "values": [],
         "withheld": listing.withheld,
         "erased": listing.erased,
         "rests_on": listing.rests_on.key(),

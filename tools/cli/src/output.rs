@@ -16,6 +16,7 @@ use cairn_ledger::encoding::visible;
 use cairn_office::print::qr::Qr;
 use console::Term;
 use serde::Serialize;
+use serde_json::Value;
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::exit::{self, Failure};
@@ -60,6 +61,30 @@ pub fn rows<T: Serialize>(
             emit(&columns(&lines.collect::<Vec<_>>()));
         }
     }
+}
+
+/// Prints an object as one line of JSON, with `items` as its list under `key`. Only one item is in memory at a time.
+pub fn json_with_list(object: &Value, key: &str, mut items: impl Iterator<Item = Value>) {
+    let mut out = io::BufWriter::with_capacity(LINES_BUFFER, stdout().lock());
+    let mut write = |text: &str| finish(out.write_all(text.as_bytes()));
+    write("{");
+    for (number, (name, value)) in object.as_object().into_iter().flatten().enumerate() {
+        write(if number == 0 { "" } else { "," });
+        write(&json_text(name));
+        write(":");
+        if name != key {
+            write(&json_text(value));
+            continue;
+        }
+        write("[");
+        for (number, item) in items.by_ref().enumerate() {
+            write(if number == 0 { "" } else { "," });
+            write(&json_text(&item));
+        }
+        write("]");
+    }
+    write("}\n");
+    finish(out.flush());
 }
 
 /// Prints one of several results: as one line of JSON, or as `text`.

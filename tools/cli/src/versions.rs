@@ -5,8 +5,8 @@ use cairn_client::age::is_old;
 use cairn_client::kv::{Content, VerifiedName, Version};
 use cairn_client::system;
 use cairn_ledger::encoding::visible;
-use cairn_ledger::verify::VerifiedEntry;
 use cairn_ledger::verify::facts::{AUTHOR_REVOKED, ValueStatus};
+use cairn_ledger::verify::{Approver, VerifiedEntry};
 
 use crate::age;
 use crate::output::{count, ledger_time, line, many, timestamp};
@@ -69,15 +69,19 @@ pub fn row(version: &Version) -> (String, String) {
     )
 }
 
-/// A text is in quotes, so that no value can pass for a withheld one, or for a further line.
+/// The value, or why it is missing.
 pub fn value(content: &Content) -> String {
-    let bytes = match content {
-        Content::Present(bytes) => bytes,
+    match content {
+        Content::Present(bytes) => present_value(bytes),
         Content::Withheld => {
-            return "withheld: it is restricted to its author, auditors and operators".to_owned();
+            "withheld: it is restricted to its author, auditors and operators".to_owned()
         }
-        Content::Erased(leaf) => return format!("erased, by leaf {leaf}"),
-    };
+        Content::Erased(leaf) => format!("erased, by leaf {leaf}"),
+    }
+}
+
+/// A text is in quotes, so that no value can pass for a withheld one, or for a further line.
+pub fn present_value(bytes: &[u8]) -> String {
     let size = many(bytes.len() as u64, "byte");
     match str::from_utf8(bytes) {
         Ok(text) if text.chars().count() <= MAX_SHOWN => format!("\"{}\"", visible::escape(text)),
@@ -99,6 +103,14 @@ pub fn author(name: &VerifiedName) -> String {
         Some(called) => format!("{called} ({id})"),
         None => format!("{id}, which is no author's id,"),
     }
+}
+
+/// The line that names the author who has co-signed every value.
+pub fn approver(approver: &Approver) -> (String, String) {
+    line(
+        "approver",
+        format!("{} ({})", approver.name, hex::encode(&approver.id)),
+    )
 }
 
 /// The line that stands above the values of a revoked author.

@@ -1,24 +1,30 @@
 //! Lists an author's present values.
 //!
-//! The indexes or the log say which names there are, and the map proves the latest version of each.
+//! The indexes or the log say which names there are, and the map proves the latest version of each. Names are proven
+//! page by page in the order of the log, so that the versions of one response share few transactions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
+use cairn_ledger::apps::kv::recorded;
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::edition::TRANSACTIONS;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::runtime::signers::{KEY_NAMESPACE, NAMESPACE};
-use cairn_ledger::verify::VerifiedEntry;
+use cairn_ledger::verify::Version;
 use cairn_ledger::verify::facts::{Listing, RestsOn};
-use cairn_proto::v1::{self, EntryKind};
+use cairn_proto::schema::Described;
+use cairn_proto::v1;
+use prost::Message;
 
 use super::{id_of, latest, refusals};
+use crate::cause_key::NODE_BEHIND;
 use crate::entries;
 use crate::failure::Failure;
-use crate::index::{self, IndexSearch, RequiredAnswers};
+use crate::index::{self, RequiredAnswers};
 use crate::progress::Progress;
-use crate::session::Session;
+use crate::session::{Session, rejected};
 
 /// What [`list`] asks for.
 #[derive(Clone, Copy, Default)]
@@ -42,133 +48,230 @@ pub async fn list(
     progress: &dyn Progress,
 ) -> Result<Listing, Failure> {
     let id = id_of(session, author).await?.to_bytes();
-    let record = session.map_message(NAMESPACE, &id).await?;
-    let mut listing = Listing::new(id, record.unwrap_or_default(), options.prefix);
+    let record = proven(session, NAMESPACE, &id).await?;
+    let mut listing = Listing::new(id, record, options.prefix);
     refusals::check_author(listing.author_revoked, options.allow_revoked)?;
+    if let Some(approver) = &mut listing.approver {
+        approver.name = proven::<v1::Author>(session, NAMESPACE, &approver.id)
+            .await?
+            .name;
+    }
     let checkpoint = session.checkpoint_without_going_back().await?;
-    let mut names = Names {
-        session,
-        checkpoint: &checkpoint,
-        progress,
-        author: listing.author.clone(),
-        keys: BTreeMap::new(),
-        found: BTreeSet::new(),
-    };
-    let indexes = [
-        (RequiredAnswers::Two, RestsOn::TwoIndexes),
-        (RequiredAnswers::One, RestsOn::OneIndex),
-    ];
-    progress.begin("entries, searched for names");
-    for (needs, rests_on) in indexes.into_iter().filter(|_| !options.without_index) {
-        if let Some(institutions) = names.search_indexes(needs).await? {
-            (listing.rests_on, listing.indexes) = (rests_on, institutions);
-            break;
-        }
-    }
-    if listing.rests_on == RestsOn::Log {
-        names.search_log().await?;
-    }
-
-    progress.begin("values");
     listing.latest_as_of_ms = checkpoint.latest_as_of_ms();
-    let (names, mut done) = (Vec::from_iter(names.found), 0);
-    while done < names.len() {
-        let batch = latest::batch(session, &names[done..], options.own_key, |_| true).await?;
-        listing.latest_as_of_ms = (listing.latest_as_of_ms).min(batch.checkpoint.latest_as_of_ms());
-        done += batch.versions.len();
-        for version in batch.versions.into_iter().flatten() {
-            listing.add(version);
+    let size = checkpoint.header().tree_size;
+    let mut search = Search {
+        session,
+        checkpoint,
+        own_key: options.own_key,
+        progress,
+        listing,
+        owners: BTreeMap::new(),
+        listed: BTreeSet::new(),
+    };
+    progress.begin("entries, searched for names");
+    let mut indexes = RequiredAnswers::best_first(session, options.without_index);
+    let mut start_leaf = 0;
+    while start_leaf < size {
+        match indexes.split_first() {
+            Some((needs, fewer)) => match search.add_from_indexes(start_leaf, *needs).await? {
+                Some(next_leaf) => start_leaf = next_leaf,
+                None => indexes = fewer,
+            },
+            None => start_leaf = search.add_from_log(start_leaf).await?,
         }
-        progress.at(done as u64, names.len() as u64);
+        progress.at(start_leaf.min(size), size);
     }
-    Ok(listing)
+    Ok(search.listing)
 }
 
-/// A search for the hashes of an author's names.
-struct Names<'a> {
+/// A listing that is being made.
+struct Search<'a> {
     session: &'a Session,
     /// The search ends with its log.
-    checkpoint: &'a CertifiedCheckpoint,
+    checkpoint: CertifiedCheckpoint,
+    own_key: Option<&'a dyn Signer>,
     progress: &'a dyn Progress,
-    author: Bytes,
-    /// Whether a key is one of the author's.
-    keys: BTreeMap<Bytes, bool>,
-    found: BTreeSet<Hash>,
+    listing: Listing,
+    /// The proven author of each key.
+    owners: BTreeMap<Bytes, Bytes>,
+    /// The hashes of the author's names so far.
+    listed: BTreeSet<Hash>,
 }
 
-impl Names<'_> {
-    /// Returns the institutions that have answered, or `None` if they are too few.
-    async fn search_indexes(
+impl Search<'_> {
+    /// Adds the names of one page of the indexes, and returns the next leaf. `None`: too few institutions respond.
+    async fn add_from_indexes(
         &mut self,
+        start_leaf: u64,
         needs: RequiredAnswers,
-    ) -> Result<Option<Vec<String>>, Failure> {
-        let request = v1::ListLeavesRequest {
-            kinds: vec![EntryKind::NamedValue.into()],
-            signers: vec![self.author.clone()],
-            ..Default::default()
+    ) -> Result<Option<u64>, Failure> {
+        let tree_size = self.checkpoint.header().tree_size;
+        let request = v1::ListNamesRequest {
+            author: self.listing.author.clone(),
+            start_leaf,
+            tree_size,
         };
-        let mut search = IndexSearch::new(self.session, self.checkpoint, request, needs);
-        let mut first = 0;
-        while let Some(leaves) = search.leaves_from(first).await {
-            if leaves.is_empty() {
-                return Ok(Some(search.institutions));
-            }
-            for entry in index::proven(self.session, &leaves, false).await?.0 {
-                first = entry.leaf_index + 1;
-                if self.take(&entry).await? {
-                    search.note_omission(entry.leaf_index, self.progress);
-                }
-            }
-            self.progress.at(first, self.checkpoint.header().tree_size);
+        let Some(responses) = index::names(self.session, &self.checkpoint, &request, needs).await
+        else {
+            return Ok(None);
+        };
+        let mut pages = Vec::new();
+        for (institution, response) in responses {
+            let names = response
+                .name_hashes
+                .iter()
+                .filter_map(|name| Hash::from_slice(name));
+            let end = if response.next_leaf == 0 {
+                tree_size
+            } else {
+                response.next_leaf
+            };
+            pages.push((end, institution, Vec::from_iter(names)));
         }
-        Ok(None)
+        // The page that reaches furthest comes first. If another page adds a name to it, one of the two is false.
+        pages.sort_by_key(|(end, _, names)| (std::cmp::Reverse(*end), names.len()));
+        for (number, (_, institution, names)) in pages.iter().enumerate() {
+            if self.add(names).await? > 0 && number > 0 {
+                self.progress.note(&format!(
+                    "warning: the index of {} lacks names that the index of {institution} has, and this result \
+                     includes them; tell the other members",
+                    pages[0].1
+                ));
+            }
+        }
+        let listing = &mut self.listing;
+        listing.rests_on = listing.rests_on.max(RestsOn::from_indexes(pages.len()));
+        listing
+            .indexes
+            .extend(pages.iter().map(|(_, institution, _)| institution.clone()));
+        listing.indexes.sort_unstable();
+        listing.indexes.dedup();
+        Ok(pages.last().map(|(end, ..)| *end))
     }
 
-    async fn search_log(&mut self) -> Result<(), Failure> {
-        let (mut first, size) = (0, self.checkpoint.header().tree_size);
-        while first < size {
-            let page = entries::page(self.session, first, u32::MAX, false).await?;
-            if page.verified.is_empty() {
-                let node = self.session.node();
-                let message = format!("{node} does not send leaf {first}, which is recorded");
-                return Err(Failure::unknown(message));
+    /// Adds the names of one page of the log, and returns the next leaf.
+    async fn add_from_log(&mut self, start_leaf: u64) -> Result<u64, Failure> {
+        let session = self.session;
+        // The envelope of a `NAMED_VALUE` has its name's hash, but a transaction has them in its body.
+        let with_bodies = TRANSACTIONS.is_in(self.checkpoint.header().rules_version);
+        let tree_size = self.checkpoint.header().tree_size;
+        let read = move || async move {
+            let page = entries::page(session, start_leaf, u32::MAX, with_bodies).await?;
+            let lacks = |what| {
+                Failure::invalid_proof(format!(
+                    "{} does not send {what}, which is recorded",
+                    session.node()
+                ))
+            };
+            if page.entries.is_empty() {
+                return Err(lacks(format!("leaf {start_leaf}")));
             }
-            for entry in &page.verified {
-                self.take(entry).await?;
+            let mut written = Vec::new();
+            for (entry, served) in page.verified.into_iter().zip(page.entries) {
+                if entry.leaf_index < tree_size
+                    && recorded::is_register_write(entry.envelope.kind())
+                {
+                    let body = served.entry.unwrap_or_default().body;
+                    let writes = recorded::writes(&entry.envelope, &body, &[]);
+                    let writes = writes
+                        .ok_or_else(|| lacks(format!("the body of leaf {}", entry.leaf_index)))?;
+                    written.push((entry.envelope.author, writes));
+                }
             }
-            first = page.next_leaf;
-            self.progress.at(first.min(size), size);
+            Ok((written, page.next_leaf))
+        };
+        let (written, next_leaf) = session.with_each_node(read).await?;
+        let mut names = Vec::new();
+        for (key, writes) in written {
+            self.prove_owner(&key).await?;
+            if self.owners[&key] == self.listing.author {
+                names.extend(writes.iter().map(|write| write.name_hash));
+            }
+        }
+        self.add(&names).await?;
+        Ok(next_leaf)
+    }
+
+    /// Proves and adds those of these names that are the author's and not listed yet. Returns how many they are.
+    async fn add(&mut self, names: &[Hash]) -> Result<usize, Failure> {
+        let mut unique = BTreeSet::new();
+        let is_new = |name: &Hash| !self.listed.contains(name) && unique.insert(*name);
+        let names = Vec::from_iter(names.iter().copied().filter(is_new));
+        let listed_before = self.listed.len();
+        let mut done = 0;
+        while done < names.len() {
+            let batch = latest::batch(self.session, &names[done..], self.own_key, |_| true).await;
+            let batch = match batch {
+                // A node refuses to read restricted values of another author, whose names an index may have added.
+                Err(failure) if self.own_key.is_some() && failure.refused_for().is_some() => {
+                    let own = self.only_own(&names[done..]).await?;
+                    if own.len() == names.len() - done {
+                        return Err(failure);
+                    }
+                    Box::pin(self.add(&own)).await?;
+                    break;
+                }
+                batch => batch?,
+            };
+            let as_of_ms = batch.checkpoint.latest_as_of_ms();
+            self.listing.latest_as_of_ms = self.listing.latest_as_of_ms.min(as_of_ms);
+            for latest in batch.versions {
+                if let Some(latest) = latest
+                    && self.is_own(&latest).await?
+                {
+                    self.listed.insert(names[done]);
+                    self.listing.add(latest);
+                }
+                done += 1;
+            }
+        }
+        Ok(self.listed.len() - listed_before)
+    }
+
+    async fn only_own(&mut self, names: &[Hash]) -> Result<Vec<Hash>, Failure> {
+        let mut own = Vec::new();
+        for (name, latest) in names.iter().zip(latest(self.session, names).await?.0) {
+            if let Some(latest) = latest
+                && self.is_own(&latest).await?
+            {
+                own.push(*name);
+            }
+        }
+        Ok(own)
+    }
+
+    async fn is_own(&mut self, latest: &Version) -> Result<bool, Failure> {
+        self.prove_owner(&latest.signed_by).await?;
+        if let Some(key) = &latest.approved_by {
+            self.prove_owner(key).await?;
+        }
+        self.listing.is_own(latest, &self.owners).map_err(rejected)
+    }
+
+    async fn prove_owner(&mut self, key: &Bytes) -> Result<(), Failure> {
+        if !self.owners.contains_key(key) {
+            let owner: v1::AuthorKey = proven(self.session, KEY_NAMESPACE, key).await?;
+            self.owners
+                .insert(Bytes::copy_from_slice(key), owner.author);
         }
         Ok(())
     }
+}
 
-    /// Notes the entry's name, if it is a value of the author. An index may name any leaves.
-    async fn take(&mut self, entry: &VerifiedEntry) -> Result<bool, Failure> {
-        let envelope = &entry.envelope;
-        if envelope.kind() != EntryKind::NamedValue {
-            return Ok(false);
-        }
-        let key = &envelope.author;
-        if !self.keys.contains_key(key) {
-            let ask = || {
-                Box::pin(
-                    self.session
-                        .map_message::<v1::AuthorKey>(KEY_NAMESPACE, key),
-                )
-            };
-            // Each key of a recorded entry is in the map, unless the node is behind.
-            let owner = self.session.first_where(ask, Option::is_some).await?;
-            let owner = owner.ok_or_else(|| {
-                let (node, leaf) = (self.session.node(), entry.leaf_index);
-                Failure::unknown(format!(
-                    "{node} does not know the author of leaf {leaf} yet"
-                ))
-            })?;
-            self.keys.insert(key.clone(), owner.author == self.author);
-        }
-        let is_own = self.keys[key];
-        self.found
-            .extend(Hash::from_slice(&envelope.subject).filter(|_| is_own));
-        Ok(is_own)
-    }
+/// The record of an author or a key that a verified entry or record names. Only a node that is behind lacks it.
+async fn proven<M: Message + Default + Described>(
+    session: &Session,
+    namespace: &str,
+    key: &[u8],
+) -> Result<M, Failure> {
+    let ask = || Box::pin(session.map_message::<M>(namespace, key));
+    let record = session.first_where(ask, Option::is_some).await?;
+    record.ok_or_else(|| {
+        let message = format!(
+            "{} does not know the {namespace} {} yet",
+            session.node(),
+            hex::encode(key)
+        );
+        Failure::unknown(message).with_key(NODE_BEHIND)
+    })
 }

@@ -27,7 +27,7 @@ use tonic::{Code, Status};
 pub use cairn_ledger::apps::kv::Put;
 pub use cairn_ledger::apps::kv::decide::{Basis, Decision, Outcome, Write};
 pub use cairn_ledger::verify::facts::watch::{Change, ChangedVersion, Event};
-pub use cairn_ledger::verify::facts::{Listing, RestsOn};
+pub use cairn_ledger::verify::facts::{Listed, Listing, RestsOn};
 pub use cairn_ledger::verify::{Content, VerifiedName, Version};
 pub use latest::latest;
 pub use link::link;
@@ -39,9 +39,8 @@ pub use watch::{Watch, WatchOptions, watch};
 
 use crate::cause_key::{OLD_ANSWER, WRONG_ANSWER};
 use crate::failure::Failure;
-use crate::nodes::selector::Dated;
 use crate::nodes::{Backoff, CallError, Link};
-use crate::session::{Session, false_proof};
+use crate::session::{MinTreeSize, Session, false_proof};
 
 /// The proof of the values under a name.
 #[derive(Debug)]
@@ -149,18 +148,18 @@ where
     T: Certified,
     F: Future<Output = Result<T, CallError>>,
 {
-    let known = session.known_tree_size();
-    let dated = move |link| async move {
-        let value = of_node(link).await?;
-        session.record_checkpoint(value.checkpoint());
-        let as_of_ms = value.checkpoint().latest_as_of_ms();
-        Ok(Dated { value, as_of_ms })
+    session.min_tree_size().await?;
+    let min = MinTreeSize(session.known_tree_size());
+    let ask = move || {
+        let of_node = move |link, _| of_node(link);
+        Box::pin(session.read_current("asking for the value", min, of_node, T::checkpoint))
     };
-    let ask = move || Box::pin(session.selector().ask_newest("asking for the value", dated));
     let reads_own = own_key.is_some();
     let covers = move |answer: &T| {
-        answer.checkpoint().header().tree_size >= known
-            && !(reads_own && answer.versions().any(|it| it.content == Content::Withheld))
+        !(reads_own
+            && answer
+                .versions()
+                .any(|version| version.content == Content::Withheld))
     };
     let mut backoff = Backoff::new(session.timeout());
     let mut answer = session
@@ -168,8 +167,8 @@ where
         .await?;
     while !covers(&answer) {
         if !backoff.pause().await {
-            let message = "the latest version is unknown, because the nodes that answer are behind one that has \
-                           answered before, or do not prove an erasure; ask again later";
+            let message = "the latest version is unknown, because the nodes that answer neither send an own value \
+                           nor prove its erasure; ask again later";
             return Err(Failure::unknown(message.to_owned()).with_key(OLD_ANSWER));
         }
         answer = session.first_where(ask, covers).await?;
@@ -195,7 +194,7 @@ async fn of_node(
         author: author.to_bytes(),
         name: name.to_owned(),
         from_version,
-        min_tree_size: 0,
+        min_tree_size: session.known_tree_size(),
     };
     let proof = if is_history {
         let answer = client.list_versions(versions(0)).await;
@@ -206,7 +205,7 @@ async fn of_node(
             .get_value(v1::GetValueRequest {
                 author,
                 name,
-                min_tree_size: 0,
+                min_tree_size: session.known_tree_size(),
             })
             .await;
         answer.map_err(failed)?.into_inner().proof

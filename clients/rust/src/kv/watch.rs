@@ -21,7 +21,7 @@ use crate::entries;
 use crate::failure::{Failure, FailureKind};
 use crate::index::{self, IndexSearch, RequiredAnswers};
 use crate::nodes::Backoff;
-use crate::session::{Session, ledger_client};
+use crate::session::{MinTreeSize, Session, ledger_client};
 
 /// The least time between two rounds. Members certify no more often under load.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
@@ -102,14 +102,7 @@ impl Watch {
                     self.may_be_revoked = change.event == Event::Revocation;
                     return Ok(change);
                 }
-                Ok(None) => {
-                    // A whole round has succeeded.
-                    if self.follower.checkpoint().is_none() {
-                        backoff = None;
-                        false_responses = 0;
-                    }
-                    continue;
-                }
+                Ok(None) => continue,
                 Err(Stopped::Failed(failure)) => {
                     self.follower.interrupt();
                     return Err(failure);
@@ -244,7 +237,7 @@ impl Watch {
         let ask = move |link| async move {
             // A node that is behind would refuse the request, because it does not know these leaves.
             let checkpoint = session.checkpoint_of(link).await?.value;
-            crate::session::check_size(&checkpoint, locations[0].0 + 1)?;
+            MinTreeSize(locations[0].0 + 1).check_size(checkpoint.header().tree_size)?;
             let mut page = page.clone();
             own::add_bodies(session, link, key, &mut page)
                 .await

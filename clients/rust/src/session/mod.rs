@@ -2,11 +2,13 @@
 //!
 //! The caller pins the chain id; it is never taken from a node. Certificates and proofs are verified
 //! before they are returned. Which node answers is decided in `nodes::selector`, changes of members are fetched in
-//! `epochs` and proofs in `receipts`, and entries are submitted in `submit`.
+//! `epochs` and proofs in `receipts`, and entries are submitted in `submit`. `own_writes` makes reads cover the
+//! session's writes.
 
 mod epochs;
 mod opinions;
 pub mod outbox;
+mod own_writes;
 mod receipts;
 
 use std::future::poll_fn;
@@ -45,7 +47,10 @@ use crate::nodes::not_grpc::NotGrpc;
 use crate::nodes::selector::{Dated, NodeSelector, Probe, UNCERTIFIED, with_sources};
 use crate::nodes::{Backoff, CallError, Link, Nodes, is_retryable};
 use crate::session::outbox::Outbox;
+use crate::session::own_writes::OwnWrites;
 use crate::settings::Settings;
+
+pub use own_writes::MinTreeSize;
 
 /// Maximum size of a page: 256 leaves of 65,535 bytes, each with its length.
 const MAX_PAGE: usize = 17 << 20;
@@ -57,7 +62,8 @@ const FIRST_NODE_TIMEOUT: Duration = Duration::from_secs(1);
 /// The nodes to ask, and what is known about the chain. Clones share both.
 ///
 /// A read of something that can change, such as a value of the map or the newest checkpoint, fails if its certificate
-/// is older than [`Settings::max_age`]. Receipts and the outcomes of entries never become stale.
+/// is older than [`Settings::max_age`]. Receipts and the outcomes of entries never become stale. Such a read also
+/// covers every entry that the session has submitted successfully before.
 #[derive(Debug, Clone)]
 pub struct Session {
     /// The chain that the caller pinned.
@@ -69,6 +75,9 @@ pub struct Session {
     ledger_ms: Arc<AtomicU64>,
     /// The largest log in a verified certificate.
     tree_size: Arc<AtomicU64>,
+    /// The latest epoch of a verified certificate.
+    epoch: Arc<AtomicU64>,
+    own_writes: Arc<Mutex<OwnWrites>>,
     max_age: Option<Duration>,
     /// A certificate from this time or later is accepted at any age, because the caller asks about nothing later.
     period_end_ms: Option<u64>,
@@ -96,6 +105,8 @@ pub async fn connect(settings: &Settings) -> Result<Session, Failure> {
         chain,
         ledger_ms: Arc::default(),
         tree_size: Arc::default(),
+        epoch: Arc::default(),
+        own_writes: Arc::default(),
         max_age: settings.max_age,
         period_end_ms: None,
         outbox: None,
@@ -194,7 +205,8 @@ impl Session {
         self.selector.last_age()?.old_since_ms()
     }
 
-    /// The same session, for work that states nothing about the present: it accepts certificates of any age.
+    /// The same session, for work that states nothing about the present: it accepts certificates of any age, also
+    /// from before its own writes.
     #[must_use]
     pub fn at_any_age(&self) -> Session {
         self.for_period_ending(Some(0))
@@ -239,6 +251,7 @@ impl Session {
     /// After a restart, the log may be smaller than one that was verified.
     pub(crate) fn forget_tree_size(&self) {
         self.tree_size.store(0, Ordering::Relaxed);
+        self.forget_certified_writes();
     }
 
     /// The latest time in a certificate that this session has verified, or 0.
@@ -422,9 +435,12 @@ impl Session {
 
     /// Fetches and verifies the newest certified checkpoint. If it is old, the newest one of all nodes counts.
     pub async fn checkpoint(&self) -> Result<CertifiedCheckpoint, Failure> {
-        let ask = |link| self.checkpoint_of(link);
+        let ask = move |link, _| async move { Ok(self.checkpoint_of(link).await?.value) };
         let what = "asking for the newest checkpoint";
-        let checkpoint = self.selector.ask_newest(what, ask).await?;
+        let min = self.min_tree_size().await?;
+        let checkpoint = self
+            .read_current(what, min, ask, |checkpoint| checkpoint)
+            .await?;
         self.check_age(&checkpoint)?;
         Ok(checkpoint)
     }
@@ -485,6 +501,11 @@ impl Session {
         let time = checkpoint.latest_as_of_ms();
         self.ledger_ms.fetch_max(time, Ordering::Relaxed);
         let size = checkpoint.header().tree_size;
+        let epoch = checkpoint.header().epoch;
+        // Only after a disaster recovery does a later epoch have a shorter log.
+        if self.epoch.fetch_max(epoch, Ordering::Relaxed) < epoch && size < self.known_tree_size() {
+            self.forget_tree_size();
+        }
         self.tree_size.fetch_max(size, Ordering::Relaxed);
     }
 
@@ -529,26 +550,6 @@ impl Session {
     pub fn last_restart(&self) -> Option<v1::MembershipRestart> {
         self.pinned().epochs().last_restart()
     }
-}
-
-/// Fails like a node that is behind if the certificate covers fewer than `min_tree_size` entries. The call is then
-/// retried, also at other nodes.
-pub(crate) fn check_size(
-    certificate: &CertifiedCheckpoint,
-    min_tree_size: u64,
-) -> Result<(), Status> {
-    let size = certificate.header().tree_size;
-    if size >= min_tree_size {
-        return Ok(());
-    }
-    let message =
-        format!("its certificate covers {size} entries, and this read needs {min_tree_size}");
-    let details = ErrorDetails::with_error_info("SIZE_NOT_REACHED", "cairn", []);
-    Err(Status::with_error_details(
-        Code::Unavailable,
-        message,
-        details,
-    ))
 }
 
 /// Whether a node did not prove its answer.

@@ -12,7 +12,6 @@ use tonic::Code;
 use crate::cause_key::WRONG_ANSWER;
 use crate::failure::Failure;
 use crate::ids::EntryKey;
-use crate::nodes::selector::Dated;
 use crate::nodes::{CallError, Link};
 use crate::session::{Session, false_proof, invalid_epoch_change, ledger_client};
 
@@ -54,13 +53,10 @@ impl Session {
         namespace: &str,
         key: &[u8],
     ) -> Result<(v1::MapReceipt, VerifiedValue), Failure> {
-        let request = v1::GetMapProofRequest {
-            namespace: namespace.to_owned(),
-            key: Bytes::copy_from_slice(key),
-            min_tree_size: 0,
-        };
-        let ask = |link| self.map_receipt_of(link, &request);
-        let (receipt, value) = self.selector().ask_newest("asking the map", ask).await?;
+        let ask = |link, min_tree_size| self.map_receipt_of(link, namespace, key, min_tree_size);
+        let min = self.min_tree_size().await?;
+        let read = self.read_current("asking the map", min, ask, |(_, value)| &value.checkpoint);
+        let (receipt, value) = read.await?;
         self.check_age(&value.checkpoint)?;
         Ok((receipt, value))
     }
@@ -71,16 +67,14 @@ impl Session {
         namespace: &str,
         key: &[u8],
     ) -> Result<VerifiedValue, Failure> {
-        let request = &v1::GetMapProofRequest {
-            namespace: namespace.to_owned(),
-            key: Bytes::copy_from_slice(key),
-            min_tree_size: 0,
-        };
-        let ask = |link| async move {
+        let ask = |link, min_tree_size| async move {
             self.selector().nodes.member_channel(link).await?;
-            self.map_receipt_of(link, request).await
+            self.map_receipt_of(link, namespace, key, min_tree_size)
+                .await
         };
-        let (_, value) = self.selector().ask_newest("asking the map", ask).await?;
+        let min = self.min_tree_size().await?;
+        let read = self.read_current("asking the map", min, ask, |(_, value)| &value.checkpoint);
+        let (_, value) = read.await?;
         self.check_age(&value.checkpoint)?;
         Ok(value)
     }
@@ -88,8 +82,15 @@ impl Session {
     async fn map_receipt_of(
         &self,
         link: Link,
-        request: &v1::GetMapProofRequest,
-    ) -> Result<Dated<(v1::MapReceipt, VerifiedValue)>, CallError> {
+        namespace: &str,
+        key: &[u8],
+        min_tree_size: u64,
+    ) -> Result<(v1::MapReceipt, VerifiedValue), CallError> {
+        let request = v1::GetMapProofRequest {
+            namespace: namespace.to_owned(),
+            key: Bytes::copy_from_slice(key),
+            min_tree_size,
+        };
         let mut client = ledger_client(self.selector().nodes.channel(link));
         let node = self.selector().nodes.url(link);
         let answer = match client.get_map_proof(request.clone()).await {
@@ -116,7 +117,6 @@ impl Session {
             let message = format!("{node} proved another key than the one requested");
             return Err(Failure::invalid_proof(message).into());
         }
-        self.record_checkpoint(&value.checkpoint);
         // So that `members_of` knows every epoch up to that of the value.
         let known = self.pinned().epochs().newest().epoch;
         if value.checkpoint.header().epoch > known {
@@ -127,10 +127,7 @@ impl Session {
             });
             learned.map_err(|error| invalid_epoch_change(&error))?;
         }
-        Ok(Dated {
-            as_of_ms: value.checkpoint.latest_as_of_ms(),
-            value: (receipt, value),
-        })
+        Ok((receipt, value))
     }
 
     /// Fetches and verifies an entry's receipt, which proves that the entry is in the log.

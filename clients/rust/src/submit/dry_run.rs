@@ -7,7 +7,9 @@ use tonic::{Response, Status};
 use crate::failure::Failure;
 use crate::nodes::is_retryable;
 use crate::session::{Session, ledger_client};
+use crate::submit::quota::next_hour_ms;
 use crate::submit::{is_checked, reject_reason, rejection_label};
+use crate::system;
 
 /// A node's answer to a dry run, or its refusal of the entry.
 type DryRun = Result<v1::CheckEntryResponse, Status>;
@@ -65,6 +67,10 @@ impl Session {
         let answer = self.dry_run(entry).await?;
         match answer.reason() {
             v1::RejectReason::Unspecified => Ok(answer.awaited),
+            v1::RejectReason::AllowanceSpent => {
+                let until_ms = next_hour_ms(system::now_ms().max(self.known_time_ms()));
+                Err(self.quota_spent(entry, until_ms).await)
+            }
             reason => Err(Failure::refused(
                 reject_reason(reason),
                 format!(

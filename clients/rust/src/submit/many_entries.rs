@@ -141,6 +141,7 @@ impl Session {
             queue.fill(&mut out);
             self.selector().recorded();
             if queue.wait != WaitFor::Certified {
+                self.record_write(link, &status);
                 queue.finish(status, progress);
                 continue;
             }
@@ -200,6 +201,7 @@ impl Session {
         if let Ok(Ok(proven)) = timeout(limit, prove).await {
             queue.claimed.drain(..proven.len());
             for status in proven {
+                self.record_write(link, &status);
                 queue.finish(status, progress);
             }
         }

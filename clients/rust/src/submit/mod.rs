@@ -11,6 +11,7 @@
 //! | or send many entries on one stream | `many_entries` | [`Session::submit_all`] |
 //! | or send a job whose entries have a fixed order, and resume it | [`in_order`] | [`in_order::submit`] |
 //! | prove what a node reports about the entry | `prove_outcome` | [`Session::entry_status`] |
+//! | stop if the author's quota is used up | `quota` | `spent_until_ms` |
 //!
 //! A program that runs again signs a new entry, which the ledger would record, too. [`single`](crate::single) and
 //! [`keyed`](crate::keyed) prevent that: they sign, check and submit one entry in such a way that a second run finds
@@ -21,6 +22,7 @@ pub mod in_order;
 mod many_entries;
 mod one_entry;
 mod prove_outcome;
+mod quota;
 
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::engine::kinds;

@@ -21,6 +21,7 @@ use crate::nodes::members_only::is_from_replica;
 use crate::nodes::{Backoff, Link, Nodes, is_retryable};
 use crate::session::{Session, ledger_client};
 use crate::submit::prove_outcome::Verdict;
+use crate::submit::quota::spent_until_ms;
 use crate::submit::{entry_id, reject_reason, state_label};
 
 /// Maximum time for which one call waits at the node.
@@ -105,14 +106,23 @@ impl Session {
                         answers.remove(&node);
                         self.name_failed(&id, answers, &status);
                         self.selector().recorded();
+                        self.record_write(link, &status);
                         return Ok(status);
                     }
                     Verdict::Open => (SubmitResponse::Open(claim), None),
                     Verdict::Unproven(failure) => (SubmitResponse::Unproven(failure), None),
                 },
                 Err(status) if is_retryable(&status) => {
-                    let before = answers.remove(&node).map(|(_, response)| response);
-                    (after_error(before, &status), Some(status))
+                    match spent_until_ms(&status, backoff.left()) {
+                        Some(until_ms) => (
+                            SubmitResponse::Refused(self.quota_spent(entry, until_ms).await),
+                            None,
+                        ),
+                        None => {
+                            let before = answers.remove(&node).map(|(_, response)| response);
+                            (after_error(before, &status), Some(status))
+                        }
+                    }
                 }
                 Err(status) => (
                     SubmitResponse::Refused(Failure::from(status).during(&what)),

@@ -22,6 +22,6 @@ pub use code::{CodeFacts, EffectiveStatus, SetBy};
 pub use lottery::{PrizeFacts, lottery};
 pub use not_shown::NotShown;
 pub use register::{AUTHOR_REVOKED, ValueStatus};
-pub use register::{Listing, RestsOn};
+pub use register::{Listed, Listing, RestsOn};
 pub use release::ReleaseFacts;
 pub use time::ReadingTime;

@@ -128,8 +128,12 @@ async fn part(
         from_ms,
         to_ms: asked.to_ms.unwrap_or(0),
     };
+    let min = session.min_tree_size().await?;
     let answer = session.retry("asking for an authority's acts", async |channel| {
-        code_client(channel).list_orders(request.clone()).await
+        let response = code_client(channel).list_orders(request.clone()).await?;
+        let receipt = response.get_ref().log.as_ref();
+        min.check(receipt.and_then(|receipt| receipt.checkpoint.as_ref()))?;
+        Ok(response)
     });
     let answer = answer.await?.into_inner();
     let mut receipt = answer.log.unwrap_or_default();

@@ -152,8 +152,12 @@ async fn page(
         from_sequence,
         page_size: PAGE,
     };
+    let min = session.min_tree_size().await?;
     let answer = session.retry("asking for a code's history", async |channel| {
-        code_client(channel).get_history(request.clone()).await
+        let response = code_client(channel).get_history(request.clone()).await?;
+        let receipt = response.get_ref().receipt.as_ref();
+        min.check(receipt.and_then(|receipt| receipt.checkpoint.as_ref()))?;
+        Ok(response)
     });
     Ok(answer.await?.into_inner())
 }

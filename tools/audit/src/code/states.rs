@@ -95,9 +95,14 @@ async fn proven_page(
             .map(|code| Bytes::copy_from_slice(code))
             .collect(),
     };
+    let min = session.min_tree_size().await?;
     let answer = session.retry_at_member("asking for codes", |channel| {
         let request = request.clone();
-        async move { code_client(channel).batch_get_status(request).await }
+        async move {
+            let response = code_client(channel).batch_get_status(request).await?;
+            min.check(response.get_ref().checkpoint.as_ref())?;
+            Ok(response)
+        }
     });
     let answer = answer.await?.into_inner();
     let checkpoint = session

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use cairn_client::kv::{self, ListOptions, Listing, RestsOn, Version};
+use cairn_client::kv::{self, ListOptions, Listed, Listing, RestsOn};
 use cairn_client::session::{self, Session};
 use cairn_ledger::entry::Signer;
 use cairn_ledger::verify::facts::AUTHOR_REVOKED;
@@ -44,7 +44,7 @@ pub struct Args {
     page: Option<String>,
 }
 
-type Values = BTreeMap<String, Version>;
+type Values = BTreeMap<String, Listed>;
 /// The link to a name's value, if links are asked for.
 type Link<'a> = Option<&'a dyn Fn(&str) -> String>;
 
@@ -93,20 +93,13 @@ impl Args {
             lines.push(line("file", path.display()));
         }
 
-        let mut view = cairn_client::json::kv::listing(&listing);
-        view["restricted"] = restricted.len().into();
-        view["left_out"] = left_out
-            .iter()
-            .map(|value| json!({ "name": value.name, "why": value.why }))
-            .collect();
-        if let Some((link, values)) = link.zip(view["values"].as_array_mut()) {
-            for (value, name) in values.iter_mut().zip(listing.values.keys()) {
-                value["link"] = link(name).into();
+        if global.output == Format::Json {
+            print_json(&listing, restricted.len(), &left_out, link);
+        } else {
+            output::print(global, &(), |()| lines);
+            if self.out.is_none() && !listing.values.is_empty() {
+                print_values(global, &listing.values, link);
             }
-        }
-        output::print(global, &view, |_| lines);
-        if global.output == Format::Table && self.out.is_none() && !listing.values.is_empty() {
-            print_values(global, &listing.values, link);
         }
         check_complete(&left_out)
     }
@@ -134,6 +127,7 @@ impl Args {
         );
         let id = hex::encode(&listing.author);
         lines.push(line("author", format!("{} ({id})", listing.author_name)));
+        lines.extend(listing.approver.as_ref().map(versions::approver));
         lines.extend(self.prefix.as_ref().map(|prefix| line("prefix", prefix)));
         lines.push(line("public values", count(listing.values.len() as u64)));
         let any_prefix = self.prefix.as_ref().map_or("", |_| " with any prefix");
@@ -183,7 +177,7 @@ fn csv(
     let failed = |error: io::Error| Failure::failed(format!("the list was not written: {error}"));
     let mut file = ListingFile::new(is_public, link.is_some()).map_err(failed)?;
     for (name, latest) in values {
-        let value = latest.content.value().map_or(&[][..], |value| value);
+        let value = &latest.value;
         if let Some(why) = why_unlisted(value) {
             let name = name.clone();
             left_out.push(Unlisted { name, why });
@@ -191,18 +185,35 @@ fn csv(
         }
         let link = link.map(|link| link(name));
         let text = String::from_utf8_lossy(value);
-        let added = file.add(name, &text, latest.state.version, link.as_deref());
+        let added = file.add(name, &text, latest.version, link.as_deref());
         added.map_err(failed)?;
     }
     file.finish().map_err(failed)
 }
 
+fn print_json(listing: &Listing, restricted: usize, left_out: &[Unlisted], link: Link<'_>) {
+    let mut summary = cairn_client::json::kv::listing_summary(listing);
+    summary["restricted"] = restricted.into();
+    summary["left_out"] = left_out
+        .iter()
+        .map(|value| json!({ "name": value.name, "why": value.why }))
+        .collect();
+    let values = listing.values.iter().map(|(name, latest)| {
+        let mut value = cairn_client::json::kv::listed(name, latest);
+        if let Some(link) = link {
+            value["link"] = link(name).into();
+        }
+        value
+    });
+    output::json_with_list(&summary, "values", values);
+}
+
 fn print_values(global: &Global, values: &Values, link: Link<'_>) {
-    let row = |(name, latest): (&String, &Version)| {
-        let mut cells = vec![name.clone(), latest.state.version.to_string()];
+    let row = |(name, latest): (&String, &Listed)| {
+        let mut cells = vec![name.clone(), latest.version.to_string()];
         cells.extend(link.map(|link| link(name)));
         // It comes last, because one long value would widen its whole column.
-        cells.push(versions::value(&latest.content));
+        cells.push(versions::present_value(&latest.value));
         cells
     };
     let rows = Vec::from_iter(values.iter().take(MAX_ROWS).map(row));

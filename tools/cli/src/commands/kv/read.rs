@@ -15,7 +15,7 @@ use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, ledger_time, line};
 use crate::result_file;
-use crate::versions::{absence, author, revocation, row, value};
+use crate::versions::{absence, approver, author, revocation, row, value};
 
 /// A name of an author.
 #[derive(Debug, Args)]
@@ -109,6 +109,7 @@ impl Name {
         // Whatever puts the value in doubt comes before it.
         let mut lines = Vec::from_iter(revocation(name));
         lines.extend([line("name", &name.name), line("author", author(name))]);
+        lines.extend(name.approver.as_ref().map(approver));
         match name.latest() {
             None => lines.push(line(
                 "value",

@@ -1,6 +1,6 @@
 //! The honest answers of `IndexService`.
 
-use cairn_ledger::data::records::{self, Bodies};
+use cairn_ledger::data::records::Bodies;
 use cairn_ledger::data::state::MemoryState;
 use cairn_ledger::engine::index::Index;
 use cairn_proto::v1;
@@ -10,7 +10,7 @@ use super::genesis::key;
 use super::node::{Answer, Backend, error};
 
 impl Backend {
-    fn reached(&self, size: u64) -> Answer<()> {
+    pub(super) fn reached(&self, size: u64) -> Answer<()> {
         let is_reached = size <= self.ledger.header().tree_size;
         is_reached
             .then_some(())
@@ -57,11 +57,7 @@ impl Backend {
         } else {
             self.bodies
         };
-        let read = |leaf| {
-            records::read_entry(&self.ledger.state, leaf, bodies)
-                .unwrap()
-                .unwrap()
-        };
+        let read = |leaf| self.entry(leaf, bodies).unwrap();
         // Like a node whose entries are long.
         Ok(v1::BatchGetEntriesResponse {
             entries: request.leaf_indexes.into_iter().take(8).map(read).collect(),

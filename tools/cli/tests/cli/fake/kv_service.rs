@@ -27,6 +27,7 @@ impl Backend {
     }
 
     pub fn get_value(&self, request: v1::GetValueRequest) -> Answer<v1::GetValueResponse> {
+        self.reached(request.min_tree_size)?;
         let proof = self.with_source(|it| it.proof(request.author, request.name, 1));
         Ok(v1::GetValueResponse { proof: proof.ok() })
     }
@@ -35,6 +36,7 @@ impl Backend {
         &self,
         request: v1::ListVersionsRequest,
     ) -> Answer<v1::ListVersionsResponse> {
+        self.reached(request.min_tree_size)?;
         let key = name_hash(&request.author, &request.name);
         let (proof, page) = self.with_source(|source| match request.from_version {
             0 => (source.proof(request.author, request.name, 2).ok(), None),
@@ -52,6 +54,7 @@ impl Backend {
         &self,
         request: v1::BatchGetVersionsRequest,
     ) -> Answer<v1::BatchGetVersionsResponse> {
+        self.reached(request.min_tree_size)?;
         let prove = |name: &bytes::Bytes| self.ledger.map_receipt(NAMESPACE, name).proof.unwrap();
         Ok(v1::BatchGetVersionsResponse {
             proofs: request.name_hashes.iter().map(prove).collect(),
@@ -67,7 +70,7 @@ impl Backend {
         let name_hashes = request.name_hashes.into_iter().take(300).collect();
         let states = self.batch_get_versions(v1::BatchGetVersionsRequest {
             name_hashes,
-            min_tree_size: 0,
+            min_tree_size: request.min_tree_size,
         })?;
         Ok(self
             .with_source(|source| source.values(states.proofs))

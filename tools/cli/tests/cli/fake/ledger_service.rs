@@ -2,10 +2,12 @@
 
 use cairn_client::system::now_ms;
 use cairn_ledger::data::log::{self, TileCache, TreeId};
+use cairn_ledger::data::map;
 use cairn_ledger::data::records::{self, Bodies};
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::governance::members;
 use cairn_ledger::hash::{self, Hash};
+use cairn_ledger::runtime::signers::KEY_NAMESPACE;
 use cairn_proto::v1;
 use futures::StreamExt as _;
 use futures::stream::pending;
@@ -34,6 +36,21 @@ impl Backend {
             );
         }
         Ok(self.ledger.status(&id))
+    }
+
+    /// An entry, with what the map says about it.
+    pub(super) fn entry(&self, leaf: u64, bodies: Bodies) -> Option<v1::Entry> {
+        let state = &self.ledger.state;
+        let mut entry = records::read_entry(state, leaf, bodies).unwrap()?;
+        let signed = entry.entry.as_ref().unwrap();
+        let envelope: v1::Envelope = canonical::decode(&signed.envelope).unwrap();
+        let owner: Option<v1::AuthorKey> =
+            map::message(state, KEY_NAMESPACE, &envelope.author).unwrap();
+        let erased = records::erased::parts(state, signed).unwrap();
+        entry.author_id = owner.unwrap_or_default().author;
+        entry.body_erased = erased.body;
+        entry.erased_values = erased.values.into_iter().map(u32::from).collect();
+        Some(entry)
     }
 
     /// The leaf, if the log has it.
@@ -177,7 +194,7 @@ impl Backend {
             Key::EntryId(id) => self.leaf_of(&id)?,
             Key::LeafIndex(leaf) => self.covered(leaf)?,
         };
-        let entry = records::read_entry(&self.ledger.state, leaf, self.bodies).unwrap();
+        let entry = self.entry(leaf, self.bodies);
         Ok(v1::GetEntryResponse { entry })
     }
 
@@ -192,7 +209,7 @@ impl Backend {
             return Err(error(Code::Unavailable, "SIZE_NOT_REACHED", "not so large"));
         }
         let next = size.min(first + u64::from(request.page_size));
-        let read = |leaf| records::read_entry(&self.ledger.state, leaf, bodies).unwrap();
+        let read = |leaf| self.entry(leaf, bodies);
         Ok(v1::ListEntriesResponse {
             entries: (first..next).filter_map(read).collect(),
             next_page_token: match next < size {
@@ -285,6 +302,7 @@ impl Backend {
         &self,
         request: v1::GetMapProofRequest,
     ) -> Answer<v1::GetMapProofResponse> {
+        self.reached(request.min_tree_size)?;
         let v1::GetMapProofRequest { namespace, key, .. } = request;
         Ok(v1::GetMapProofResponse {
             receipt: Some(self.ledger.map_receipt(&namespace, &key)),

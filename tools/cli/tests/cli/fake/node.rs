@@ -194,6 +194,7 @@ impl Node {
     /// Makes this a node of a release that has no index.
     pub fn without_index(self) -> Node {
         self.hook(|_, _: v1::ListLeavesRequest| Err(Status::unimplemented("")));
+        self.hook(|_, _: v1::ListNamesRequest| Err(Status::unimplemented("")));
         self.hook(|_, _: v1::BatchGetEntriesRequest| Err(Status::unimplemented("")));
         self
     }

@@ -4,7 +4,11 @@ mod editions;
 mod intents;
 mod listings;
 mod lists;
+mod names;
+mod own_writes;
 mod readers;
+mod spent_quota;
+mod watching;
 mod writers;
 
 use std::fs;

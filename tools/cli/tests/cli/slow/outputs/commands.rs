@@ -273,6 +273,7 @@ pub const RUNS: &[Run] = &[
     run("kv history", "absent", "licence/17 --author Authority"),
     // Otherwise it names the indexes that have answered, which depend on the nodes.
     run("kv list", "empty", "--author Authority --no-index"),
+    run("kv watch", "empty", "--author Authority --no-index --once"),
     run(
         "kv link",
         "absent",

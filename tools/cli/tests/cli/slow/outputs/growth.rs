@@ -23,6 +23,7 @@ const READ_EVERYTHING: &[&str] = &[
     "entry list --limit 1000",
     "author list --no-index",
     "kv list --author Authority --no-index",
+    "kv watch --author Authority --no-index",
 ];
 /// Further runs beside those whose outputs are stored.
 const SEARCHES: &[&str] = &[
