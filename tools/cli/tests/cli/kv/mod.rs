@@ -4,8 +4,12 @@ mod editions;
 mod intents;
 mod listings;
 mod lists;
+mod names;
+mod own_writes;
 mod readers;
+mod spent_quota;
 mod transactions;
+mod watching;
 mod writers;
 
 use std::fs;
