@@ -3,15 +3,13 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use cairn_ledger::apps::kv::{self, Put};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::data::admission::{self, Admitted};
-use cairn_ledger::data::{checkpoint, map};
+use cairn_ledger::data::checkpoint;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::{self, Draft};
 use cairn_ledger::hash;
 use cairn_proto::v1;
-use cairn_storage::StateSnapshot;
 use ed25519_dalek::SigningKey;
 
 /// 2026-01-01: the time of the genesis and the beginning of every simulation.
@@ -41,7 +39,7 @@ pub(crate) const AUTHOR: u64 = 1_000;
 pub(crate) const OFFICES: u64 = 2_000;
 /// The offices that may erase bodies.
 pub const GRANTERS: [u64; 2] = [1, 2];
-const AUTHORITY: u64 = 1_500;
+pub(crate) const AUTHORITY: u64 = 1_500;
 const REGION: &str = "lakeside";
 /// Begins the title of a restricted document.
 const SECRET: &str = "secret ";
@@ -297,7 +295,7 @@ impl Ledger {
         self.with_subject(v1::EntryKind::AuthorRevoke, subject, body, signers, author)
     }
 
-    fn with_subject(
+    pub(crate) fn with_subject(
         &self,
         kind: v1::EntryKind,
         subject: Bytes,
@@ -341,26 +339,6 @@ impl Ledger {
             values: Vec::new(),
         };
         self.signed_alone(draft, AUTHORITY, number)
-    }
-
-    /// Puts `number` under a name, as the version after the one in `state`.
-    pub(crate) fn next_value(
-        &self,
-        state: &StateSnapshot,
-        name: String,
-        number: u64,
-    ) -> Option<Admitted> {
-        let (key, author) = (key(AUTHOR), public(&key(AUTHOR)));
-        let latest = map::get(state, &kv::latest_key(&kv::name_hash(&author, &name))).ok()?;
-        let latest: v1::KvState = canonical::decode(&latest.unwrap_or_default()).ok()?;
-        let put = Put {
-            name,
-            value: number.to_string().into(),
-            is_public: number.is_multiple_of(2),
-            if_version: None,
-        };
-        let draft = put.draft(&self.chain.id, &author, &key, latest.version + 1);
-        Some(self.signed_alone(draft.unwrap(), AUTHOR, number))
     }
 
     fn signed_alone(&self, mut draft: Draft, author: u64, nonce: u64) -> Admitted {

@@ -20,7 +20,7 @@
 //! - **What a node runs on.** `network`, `port`, `clock`, `disks`, `database_versions`.
 //! - **Misbehaviour.** `failpoints`: power failures inside an operation. `planted`: known bugs.
 //!   `lies`, `tampering`: messages of a lying member.
-//! - **Basics.** `fixture`: a small ledger. `lottery`: entries of a lottery on it. `frames`,
+//! - **Basics.** `fixture`: a small ledger. `lottery`, `registers`: entries on it. `frames`,
 //!   `raft_frames`: the formats of messages and records. `rng`: random numbers from the seed.
 
 #![allow(
@@ -54,6 +54,7 @@ pub mod oracle;
 pub mod planted;
 pub mod port;
 pub mod raft_frames;
+pub mod registers;
 mod repairs;
 pub mod rng;
 pub mod run;

@@ -52,10 +52,15 @@ pub enum Mark {
     TwoStatesDamaged,
     CodesIssued,
     ValuePut,
+    TransactionRecorded,
+    TransactionApproved,
+    TransactionConflicted,
+    ValueErasedByPosition,
+    ValuesErasedByKind,
 }
 
 impl Mark {
-    pub const ALL: [Mark; 38] = [
+    pub const ALL: [Mark; 43] = [
         Mark::ElectedDuringInstall,
         Mark::CrashBetweenGuardAndSend,
         Mark::CrashBeforeThePointerMoved,
@@ -94,6 +99,11 @@ impl Mark {
         Mark::TwoStatesDamaged,
         Mark::CodesIssued,
         Mark::ValuePut,
+        Mark::TransactionRecorded,
+        Mark::TransactionApproved,
+        Mark::TransactionConflicted,
+        Mark::ValueErasedByPosition,
+        Mark::ValuesErasedByKind,
     ];
 
     pub fn name(self) -> &'static str {
@@ -135,6 +145,11 @@ impl Mark {
             Mark::TwoStatesDamaged => "states of two members damaged at once",
             Mark::CodesIssued => "health codes issued",
             Mark::ValuePut => "value put into a register",
+            Mark::TransactionRecorded => "transaction accepted",
+            Mark::TransactionApproved => "transaction with an approval accepted",
+            Mark::TransactionConflicted => "transaction rejected for a conflict",
+            Mark::ValueErasedByPosition => "value erased by its position",
+            Mark::ValuesErasedByKind => "values erased by their kind",
             Mark::LogRepaired => "Raft log repaired",
             Mark::KeysSwitched => "node switched to its next keys by itself",
             Mark::TransferContinued => "interrupted transfer kept what it had received",

@@ -163,6 +163,8 @@ pub struct World {
     pub network: SimNetwork,
     pub tamper: Tamper,
     pub(crate) nodes: Mutex<BTreeMap<u64, Node>>,
+    /// The entry of each marked value of a register, by the value's number.
+    pub(crate) marked_values: Mutex<BTreeMap<u64, Admitted>>,
     pub(crate) unexpected_stop: OnceLock<Violation>,
     seen: Arc<Mutex<Seen>>,
 }
@@ -239,6 +241,7 @@ impl World {
             start,
             network,
             tamper,
+            marked_values: Mutex::default(),
             unexpected_stop: OnceLock::new(),
             seen: Arc::default(),
         }

@@ -1,5 +1,5 @@
-//! A node that has finished its removals has no erased body in any file. Neither has a backup, if the erasure was
-//! certified before it began.
+//! A node that has finished its removals has no erased body or value in any file. Neither has a backup, if the erasure
+//! was certified before it began.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -11,7 +11,8 @@ use cairn_storage::{SimDisk, StateStore};
 
 use crate::fixture::Ledger;
 use crate::notes::Mark;
-use crate::world::World;
+use crate::registers::marked_values_in;
+use crate::world::{World, locked};
 
 const NAME: &str = "erased_bytes_are_gone";
 
@@ -46,6 +47,7 @@ pub fn check_backup(world: &World, id: u64, backup: &SimDisk, certified: Option<
 
 fn search(world: &World, id: u64, state: &dyn StateRead, places: &[(&str, Vec<Bytes>)]) {
     let mut seen = BTreeSet::new();
+    let mut seen_values = BTreeSet::new();
     for (place, values) in places {
         let found = values.iter().flat_map(|it| Ledger::secrets_in(it));
         for (client, number) in found.filter(|it| seen.insert(*it)) {
@@ -57,5 +59,25 @@ fn search(world: &World, id: u64, state: &dyn StateRead, places: &[(&str, Vec<By
                 );
             }
         }
+        let found = values.iter().flat_map(|bytes| marked_values_in(bytes));
+        for number in found.filter(|number| seen_values.insert(*number)) {
+            if is_erased_value(world, state, number) {
+                let what = format!("{id} has the value {number:016x} in {place}");
+                return world.notes.violation(NAME, what);
+            }
+        }
     }
+}
+
+fn is_erased_value(world: &World, state: &dyn StateRead, number: u64) -> bool {
+    let entries = locked(&world.marked_values);
+    // Damage can change the number.
+    let Some(entry) = entries.get(&number) else {
+        return false;
+    };
+    let has_number = |position: &u16| {
+        marked_values_in(&entry.signed.values[usize::from(*position)]).eq([number])
+    };
+    erasures::parts(state, &entry.signed)
+        .is_ok_and(|erased| erased.body || erased.values.iter().any(has_number))
 }

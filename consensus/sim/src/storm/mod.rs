@@ -3,8 +3,8 @@
 //! This is swarm testing: a seed draws only from its own subset of the mechanisms, so that each combination is
 //! frequent in some seeds. Rounds of faults alternate with calms, in which the ledger has to recover.
 //!
-//! - `faults`, `losses`: what goes wrong. `offices`, `operators`: what people do. `repairs`: how damage is found.
-//! - `calm`: the end of a round. `activity`: which mechanisms meet.
+//! - `faults`, `losses`: what goes wrong. `offices`, `registers`, `operators`: what people do.
+//! - `repairs`: how damage is found. `calm`: the end of a round. `activity`: which mechanisms meet.
 
 mod activity;
 mod calm;
@@ -12,6 +12,7 @@ mod faults;
 mod losses;
 mod offices;
 mod operators;
+mod registers;
 mod repairs;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -194,7 +195,7 @@ impl Storm {
             Mechanism::Backup => return self.back_up(),
             Mechanism::Compact => return self.compact(),
             Mechanism::HealthCodes => return self.issue_codes(),
-            Mechanism::Register => return self.put_value(),
+            Mechanism::Register => return self.write_registers(),
             Mechanism::Damage => return self.damage(),
             Mechanism::FailedSync => {
                 return self

@@ -1,4 +1,4 @@
-//! What offices submit in a storm: health codes, values, erasures, and changes of members, keys and edition. Nobody waits for the outcome.
+//! What offices submit in a storm: health codes, erasures, and changes of members, keys and edition. Nobody waits for the outcome.
 
 use std::time::Duration;
 
@@ -13,11 +13,32 @@ use prost::Message;
 use tokio::time::Instant;
 
 use super::Storm;
+use super::registers::erasure_mark;
 use crate::fixture::{GRANTERS, Ledger};
 use crate::mechanisms::Mechanism;
 use crate::notes::Mark;
 
 const SIZES: std::ops::RangeInclusive<usize> = 3..=6;
+
+/// The mark that an entry with this status hits.
+fn mark_of(entry: &Admitted, status: &v1::EntryStatus) -> Option<Mark> {
+    let kind = entry.envelope.kind();
+    if kind == EntryKind::Transaction && status.reason() == v1::RejectReason::VersionConflict {
+        return Some(Mark::TransactionConflicted);
+    }
+    if status.height == 0 || status.reason != 0 {
+        return None;
+    }
+    let is_approved = entry.signed.signatures.len() > 1;
+    match kind {
+        EntryKind::CodeIssue => Some(Mark::CodesIssued),
+        EntryKind::NamedValue => Some(Mark::ValuePut),
+        EntryKind::Transaction if is_approved => Some(Mark::TransactionApproved),
+        EntryKind::Transaction => Some(Mark::TransactionRecorded),
+        EntryKind::BodyErasure => erasure_mark(&canonical::decode(entry.body()).ok()?),
+        _ => None,
+    }
+}
 
 impl Storm {
     pub(super) fn submit(&mut self, core: Core, entry: Admitted) {
@@ -28,13 +49,12 @@ impl Storm {
             let status = core
                 .wait(&entry.id, wait_for, Instant::now() + Duration::from_secs(3))
                 .await;
-            let is_accepted = status
+            if let Some(mark) = status
                 .as_ref()
-                .is_ok_and(|it| it.height > 0 && it.reason == 0);
-            match entry.envelope.kind() {
-                EntryKind::CodeIssue if is_accepted => notes.mark(Mark::CodesIssued),
-                EntryKind::NamedValue if is_accepted => notes.mark(Mark::ValuePut),
-                _ => {}
+                .ok()
+                .and_then(|status| mark_of(&entry, status))
+            {
+                notes.mark(mark);
             }
             let status = status.map(|it| (it.state(), it.reason(), it.height));
             trace.event(format_args!(
@@ -50,7 +70,7 @@ impl Storm {
             .signed_by_members(kind, canonical::encode(body), offices, self.rng.next())
     }
 
-    fn offices(&self) -> Vec<u64> {
+    pub(super) fn offices(&self) -> Vec<u64> {
         self.members.members.iter().map(Ledger::office_of).collect()
     }
 
@@ -64,31 +84,23 @@ impl Storm {
         Some(())
     }
 
-    /// Puts the next version of one of a few names, as far as the node knows. Of two that race, one is rejected.
-    pub(super) fn put_value(&mut self) -> Option<()> {
-        let (_, core) = self.any_running()?;
-        let name = format!("licence {}", self.rng.between(1, 3));
-        let entry =
-            self.world
-                .ledger
-                .next_value(&core.applied_state().ok()?, name, self.rng.next())?;
-        self.submit(core, entry);
-        Some(())
-    }
-
     pub(super) fn erase(&mut self, how: Mechanism) -> Option<()> {
         let (_, core) = self.any_running()?;
-        let mut body = v1::BodyErasure {
-            legal_basis: "a law".to_owned(),
-            ..Default::default()
-        };
+        let is_of_values = self.mechanisms.has(Mechanism::Register) && self.rng.per_mille(500);
+        let mut body = v1::BodyErasure::default();
         if how == Mechanism::ErasureOfKind {
-            body.set_kind(EntryKind::Evidence);
+            body.set_kind(if is_of_values {
+                EntryKind::NamedValue
+            } else {
+                EntryKind::Evidence
+            });
             body.through_height = core
                 .status()
                 .applied_height
                 .checked_sub(self.rng.between(0, 20))?;
             body.before_ms = self.world.now_ms() + 2 * DAY_MS;
+        } else if is_of_values {
+            body = self.erasure_of_values(&core)?;
         } else {
             let acknowledged = self.oracle.acknowledged().into_iter();
             let left = acknowledged.filter(|it| {
@@ -100,6 +112,7 @@ impl Storm {
             ids.sort_unstable();
             body.entry_ids = ids.concat().into();
         }
+        body.legal_basis = "a law".to_owned();
         let entry = self.signed(EntryKind::BodyErasure, &body, &GRANTERS);
         self.erasures.push((how, entry.id));
         self.submit(core, entry);

@@ -38,14 +38,15 @@ use cairn_sim::{lies, logs};
 /// The seeds of every test run. A seed that has shown a fault of the product gets a test of its own.
 const SEEDS: std::ops::Range<u64> = 0..8;
 
-fn seeds() -> Vec<u64> {
+/// The seeds that the environment asks for, or else `default`.
+fn seeds_or(default: std::ops::Range<u64>) -> Vec<u64> {
     let number = |name| std::env::var(name).ok()?.parse::<u64>().ok();
     if let Some(seed) = number("CAIRN_SIM_SEED") {
         return vec![seed];
     }
     match number("CAIRN_SIM_SEEDS") {
         Some(count) => (0..count).collect(),
-        None => SEEDS.collect(),
+        None => default.collect(),
     }
 }
 
@@ -115,7 +116,7 @@ fn holds_for_all_seeds(scenario: Scenario) {
         scenario: Some(scenario),
         ..What::default()
     };
-    for seed in seeds() {
+    for seed in seeds_or(SEEDS) {
         if let Err(violation) = campaign::one(seed, what).outcome {
             panic!("{violation}\nreplay: {}", campaign::replay(seed, what));
         }

@@ -19,7 +19,7 @@ use crate::rollback::{pause, record, run_with, watch};
 fn a_change_of_members_ends_in_the_same_place_whatever_crashes() {
     logs();
     let mut failed = Vec::new();
-    for seed in crate::seeds() {
+    for seed in crate::seeds_or(crate::SEEDS) {
         let (outcome, hash) = simulate(seed, Setup::FOUR, scenario);
         match outcome {
             Ok(()) => println!("seed {seed}: trace {hash}"),

@@ -1,3 +1,4 @@
 //! Tests that take several seconds each.
 
 mod membership;
+mod registers;
