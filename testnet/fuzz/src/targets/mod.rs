@@ -1,6 +1,7 @@
 //! The fuzzing targets.
 //!
 //! - `ledger`: entries, proofs, certificates and the genesis.
+//! - `registers`: transactions, and what nodes send about registers.
 //! - `passes`, `journals`: what gates and field teams read.
 //! - `frames`, `inbound`: what other members send.
 //! - `programs`: settings, key files and lists.
@@ -11,6 +12,7 @@ mod journals;
 mod ledger;
 mod passes;
 mod programs;
+mod registers;
 
 /// A decoder and the properties that must hold for it.
 pub trait Target {
@@ -30,6 +32,7 @@ pub trait Target {
 /// All targets.
 pub fn all() -> anyhow::Result<Vec<Box<dyn Target>>> {
     let mut all = ledger::all()?;
+    all.extend(registers::all()?);
     all.extend(passes::all()?);
     all.extend(journals::all()?);
     all.push(Box::new(frames::Frames));
