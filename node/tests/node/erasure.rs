@@ -19,10 +19,16 @@ use futures::StreamExt as _;
 
 use crate::fixture::{Cluster, INSTALLED, author, eventually, now_ms, office};
 
-/// A restricted document, and the text by which its body is recognised.
+/// Random letters, which differ for each number.
+pub fn marker(number: u8) -> String {
+    let bytes = hash::plain(&[number, 1]).0;
+    String::from_iter(bytes.map(|byte| char::from(b'a' + byte % 26)))
+}
+
+/// An entry, and the text by which its body or one of its values is recognised.
 pub struct Secret {
     pub entry: v1::SignedEntry,
-    marker: String,
+    pub marker: String,
 }
 
 impl Secret {
@@ -38,10 +44,8 @@ impl Secret {
     }
 
     fn with_hash(cluster: &Cluster, number: u8, hash: hash::Hash) -> Secret {
-        let letters = hash::plain(&[number, 1])
-            .0
-            .map(|byte| char::from(b'a' + byte % 26));
-        let (hash, marker) = (hash.to_bytes(), String::from_iter(letters));
+        let hash = hash.to_bytes();
+        let marker = marker(number);
         let body = v1::Evidence {
             hash: hash.clone(),
             media_type: "application/pdf".to_owned(),
@@ -91,7 +95,7 @@ impl Secret {
     }
 }
 
-fn by_granters(cluster: &Cluster, erasure: &v1::BodyErasure) -> v1::SignedEntry {
+pub fn by_granters(cluster: &Cluster, erasure: &v1::BodyErasure) -> v1::SignedEntry {
     let (kind, granters) = (EntryKind::BodyErasure, [office(1), office(3)]);
     cluster.compose(kind, Visibility::Public, &[], erasure, &granters)
 }
@@ -108,7 +112,7 @@ fn erasure_of_documents(cluster: &Cluster, through_height: u64) -> v1::SignedEnt
 }
 
 /// The values of the state that an auditor receives.
-async fn streamed_state(cluster: &Cluster, id: u8) -> Vec<bytes::Bytes> {
+pub async fn streamed_state(cluster: &Cluster, id: u8) -> Vec<bytes::Bytes> {
     let mut audit = AuditServiceClient::new(cluster.operators_channel(id).await);
     let parts = audit.stream_state(v1::StreamStateRequest {}).await;
     let (mut parts, mut values) = (parts.unwrap().into_inner(), Vec::new());
@@ -118,7 +122,7 @@ async fn streamed_state(cluster: &Cluster, id: u8) -> Vec<bytes::Bytes> {
     values
 }
 
-async fn backup(cluster: &Cluster, id: u8) -> tempfile::TempDir {
+pub async fn backup(cluster: &Cluster, id: u8) -> tempfile::TempDir {
     let place = tempfile::tempdir().unwrap();
     cluster
         .run_ok("backup", id, &["--to", place.path().to_str().unwrap()])
@@ -126,7 +130,7 @@ async fn backup(cluster: &Cluster, id: u8) -> tempfile::TempDir {
     place
 }
 
-async fn wait_until_pending(cluster: &Cluster, id: u8, pending: u64) {
+pub async fn wait_until_pending(cluster: &Cluster, id: u8, pending: u64) {
     eventually(async || match cluster.status(id).await {
         status if status.pending_erasures == pending => Ok(()),
         status => Err(format!("{status:?}")),

@@ -13,7 +13,7 @@ use tower::Service as _;
 use crate::fixture::{Cluster, REGION, authority, eventually, now_ms, order_to_yellow};
 
 /// Asks node 1 over HTTP/2.
-async fn ask(
+pub async fn ask(
     cluster: &Cluster,
     verb: &str,
     path: &str,
@@ -33,7 +33,7 @@ async fn ask(
     Response::from_parts(head, body.collect().await.unwrap().to_bytes())
 }
 
-async fn get(cluster: &Cluster, path: &str) -> Value {
+pub async fn get(cluster: &Cluster, path: &str) -> Value {
     let answer = ask(cluster, "GET", path, "*/*", String::new()).await;
     serde_json::from_slice(answer.body()).unwrap()
 }

@@ -40,8 +40,19 @@ async fn finds_everything(cluster: &Cluster, id: u8) {
     );
 }
 
+/// Replaces the index of a stopped node by an empty one with this position.
+fn replace_index(cluster: &Cluster, id: u8, position: &[u8]) {
+    let folder = cluster.data(id).join("index");
+    fs::remove_dir_all(&folder).unwrap();
+    let disk = RocksDisk::open(&folder, Purpose::Ledger, &Memory::new()).unwrap();
+    StateStore::open(Arc::new(disk), &cluster.chain().id)
+        .unwrap()
+        .commit_block(&Vec::new(), position)
+        .unwrap();
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
-async fn an_index_that_is_missing_damaged_or_of_another_history_is_built_again() {
+async fn an_index_that_is_missing_damaged_outdated_or_of_another_history_is_built_again() {
     let mut cluster = Cluster::new();
     cluster.form().await;
     cluster
@@ -57,17 +68,26 @@ async fn an_index_that_is_missing_damaged_or_of_another_history_is_built_again()
             2 => fs::remove_dir_all(&folder).unwrap(),
             3 => fs::write(folder.join("CURRENT"), "damaged").unwrap(),
             _ => {
-                fs::remove_dir_all(&folder).unwrap();
-                let disk = RocksDisk::open(&folder, Purpose::Ledger, &Memory::new()).unwrap();
-                let position = [&128u64.to_be_bytes()[..], &[0; 40]].concat();
-                StateStore::open(Arc::new(disk), &cluster.chain().id)
-                    .unwrap()
-                    .commit_block(&Vec::new(), &position)
-                    .unwrap();
+                let position = [&128u64.to_be_bytes()[..], &[0; 40], b"names"].concat();
+                replace_index(&cluster, id, &position);
             }
         }
         cluster.start(id).await;
         finds_everything(&cluster, id).await;
         assert_eq!(cluster.log(id).contains("is built again"), id > 2);
     }
+
+    // Release 0.1.4 stores a valid position without a mark, and keeps no table of names.
+    let header = cluster.verified_checkpoint(1).await;
+    cluster.stop(1).await;
+    let position = [
+        &header.tree_size.to_be_bytes()[..],
+        &[0; 8],
+        &header.log_root,
+    ]
+    .concat();
+    replace_index(&cluster, 1, &position);
+    cluster.start(1).await;
+    finds_everything(&cluster, 1).await;
+    assert!(cluster.log(1).contains("an earlier release has written it"));
 }

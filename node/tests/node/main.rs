@@ -25,3 +25,4 @@ mod secrets;
 mod stolen_key;
 mod streams;
 mod tlog;
+mod transactions;

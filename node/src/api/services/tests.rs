@@ -14,6 +14,7 @@ use cairn_ledger::apps::lottery::rules::{
 };
 use cairn_ledger::data::log::MAX_PATH;
 use cairn_ledger::data::policy::MAX_MEMBERS;
+use cairn_ledger::data::transaction::MAX_WRITES;
 use cairn_ledger::engine::genesis::{MAX_ENTRY_BYTES, MAX_GENESIS_BYTES};
 use prost::Message as _;
 use prost_types::field_descriptor_proto::{Label, Type};
@@ -95,6 +96,7 @@ const BOUNDS: &[(&str, Bound)] = &[
     ("Equivocation.header_a", Bytes(HEADER)),
     ("Equivocation.header_b", Bytes(HEADER)),
     ("Entry.entry", Bytes(ENTRY)),
+    ("Entry.erased_values", Times(MAX_WRITES)),
     ("ListEntriesResponse.entries", Bytes(LIST)),
     ("ListEntriesResponse.next_page_token", Bytes(KEY)),
     ("InclusionProof.path", Bytes(PATH)),
@@ -182,6 +184,7 @@ const BOUNDS: &[(&str, Bound)] = &[
     ),
     ("KvProof.name", Bytes(MAX_NAME)),
     ("KvProof.author_proof", Bytes(SIBLINGS + SHORT)),
+    ("KvProof.approver_proof", Bytes(SIBLINGS + SHORT)),
     ("KvProof.latest", Bytes(SIBLINGS + KV_STATE)),
     ("KvProof.pages", Times(1)),
     (
