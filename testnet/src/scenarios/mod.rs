@@ -10,6 +10,7 @@ mod cities;
 pub mod demo;
 mod district;
 mod draw;
+mod edition_10;
 mod edition_6;
 mod edition_7;
 mod edition_9;

@@ -14,6 +14,7 @@ use cairn_ledger::chain::NEWEST_RULES;
 use cairn_ledger::data::policy;
 use serde_json::Value;
 
+use super::edition_10::{self, Register};
 use super::{edition_6, edition_7, edition_9};
 use crate::harness::cairn::{Cairn, Field, args};
 use crate::harness::cluster::Cluster;
@@ -97,8 +98,13 @@ pub async fn run(scene: &mut Scene, cluster: &mut Cluster, older: &Older) -> any
     let is_done = AtomicBool::new(false);
     let upgrade = async {
         let mut document = 0;
-        replace_programs(scene, cluster, older, &mut document).await?;
-        change_editions(scene, cluster, older.first_edition(), &mut document).await?;
+        let mut register = Register::default();
+        replace_programs(scene, cluster, older, &mut register, &mut document).await?;
+        let first = older.first_edition();
+        change_editions(scene, cluster, first, &mut register, &mut document).await?;
+        if let Some(program) = &older.program {
+            edition_10::check_no_way_back(scene, cluster, program).await?;
+        }
         is_done.store(true, Ordering::Relaxed);
         Ok(())
     };
@@ -156,6 +162,7 @@ async fn replace_programs(
     scene: &mut Scene,
     cluster: &mut Cluster,
     older: &Older,
+    register: &mut Register,
     document: &mut u32,
 ) -> anyhow::Result<()> {
     let Some(program) = older.program.as_deref() else {
@@ -165,7 +172,9 @@ async fn replace_programs(
     let replica = cluster.add_replica(&cluster.ids())?;
     cluster.set_program(replica, Some(program))?;
     cluster.start(replica).await?;
+    register.add_names(scene).await?;
     switch(scene, cluster, None, document, "programs replaced").await?;
+    register.add_names(scene).await?;
     let backups = scene.layout.root().join("backups");
     fs::create_dir(&backups)?;
     for id in cluster.ids() {
@@ -176,6 +185,7 @@ async fn replace_programs(
         .run_ok(1, "backup", &["--to".as_ref(), backups.as_os_str()])
         .await?;
     switch(scene, cluster, Some(program), document, "gone back").await?;
+    register.add_names(scene).await?;
 
     let began = Instant::now();
     let mut verify = process::command(program);
@@ -237,6 +247,7 @@ async fn change_editions(
     scene: &mut Scene,
     cluster: &Cluster,
     first: u32,
+    register: &mut Register,
     document: &mut u32,
 ) -> anyhow::Result<()> {
     let (began, ids) = (Instant::now(), cluster.ids());
@@ -256,6 +267,9 @@ async fn change_editions(
             true => Some(edition_9::before(scene).await?),
             false => None,
         };
+        if version == edition_10::EDITION {
+            register.add_names(scene).await?;
+        }
         let review = agree_on_the_next(scene, &ids).await?;
         if version == 2 {
             record(scene, document, BIDI_TITLE, 0).await?;
@@ -270,6 +284,9 @@ async fn change_editions(
         }
         if let Some(offices) = offices {
             edition_9::after(scene, offices, &review).await?;
+        }
+        if version == edition_10::EDITION {
+            register.check_transaction(scene).await?;
         }
         check_format(scene, &ids, version)?;
     }
