@@ -236,14 +236,13 @@ fn a_resumed_watch_delivers_each_erasure_even_if_its_body_is_withheld() {
             "--prefix other",
             &format!("--prefix other --no-index {own}"),
         ] {
-            let expected = [
-                "write x!=erased y!=erased",
-                "erasure x!=erased",
-                "erasure y!=erased",
-                "write z!=erased",
-                "erasure z!=erased",
-                "current",
-            ];
+            // A withheld erasure may be of the kind, so it delivers all that the map shows as erased by kind.
+            let erasures: &[&str] = match restricted {
+                None => &["erasure x!=erased", "erasure y!=erased"],
+                Some(_) => &["erasure x!=erased y!=erased"],
+            };
+            let later = ["write z!=erased", "erasure z!=erased", "current"];
+            let expected = [&["write x!=erased y!=erased"], erasures, &later].concat();
             assert_eq!(summary(&changes(node, HEALTH, flags)), expected);
         }
     }
