@@ -76,7 +76,7 @@ pub mod reason {
     pub const CHANGES_NOT_KEPT: &str = "CHANGES_NOT_KEPT";
     /// The inbox quota of the sender, or of the node, is used up.
     pub const INBOX_FULL: &str = "INBOX_FULL";
-    /// The inbox has a later message of this sender about the same subject.
+    /// The inbox has a later message of this sender about the same subject, or no longer keeps the draft.
     pub const MESSAGE_REPLACED: &str = "MESSAGE_REPLACED";
     /// A message for the inbox could not be written to the disk.
     pub const MESSAGE_NOT_STORED: &str = "MESSAGE_NOT_STORED";

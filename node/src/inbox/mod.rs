@@ -5,9 +5,11 @@
 //! anyway.
 //!
 //! - `store`: the messages on disk, and their limits.
+//! - `restricted`: when a draft with restricted values of a register is deleted.
 //! - `replication`: copies them between the members' nodes.
 
 mod replication;
+mod restricted;
 mod store;
 
 use std::io;
@@ -121,8 +123,18 @@ impl Inbox {
         if !self.list(query)?.contains(&id) {
             return Ok(None);
         }
-        let stored = self.blocking(move |inbox| Ok(inbox.store.read(&id)));
+        let stored = self.blocking(move |inbox| Ok(inbox.read(&id)));
         Ok(stored.await?.and_then(|stored| stored.message))
+    }
+
+    /// A stored message. Restricted values are withheld as soon as their draft is obsolete, because they may be erased
+    /// before the next sweep.
+    fn read(&self, id: &Hash) -> Option<v1::StoredInboxMessage> {
+        let summary = self.store.summary(id)?;
+        if summary.restricted.is_some() && self.is_obsolete(&*self.view().ok()?, &summary) {
+            return None;
+        }
+        self.store.read(id)
     }
 
     fn caller(&self, query: &v1::InboxQuery) -> Result<Caller, InboxFailure> {
@@ -138,7 +150,11 @@ impl Inbox {
         let (view, now_ms) = (self.view()?, self.core.now_ms());
         let earlier = |draft: &Hash| self.store.readers_of_draft(draft);
         let (message, stored) = inbox_access::admit(&self.chain, &*view, signed, now_ms, &earlier)?;
-        self.put(&view, Summary::of(&message, &stored), &stored)?;
+        let summary = Summary::of(&message, &stored);
+        if summary.restricted.is_some() && self.is_obsolete(&view, &summary) {
+            return Err(StoreError::Obsolete.into());
+        }
+        self.put(&view, summary, &stored)?;
         Ok((stored, message.sent_ms))
     }
 
@@ -175,12 +191,17 @@ impl Inbox {
         .await
     }
 
-    /// Whether a message is too old, its key was replaced or revoked, or the ledger has decided its draft.
+    /// Whether a message is too old, its key was replaced or revoked, or the ledger has decided its draft. A
+    /// draft with restricted values is also obsolete once it is superseded.
     fn is_obsolete(&self, view: &View, summary: &Summary) -> bool {
         let is_decided = || matches!(records::entry_outcome(view, &summary.subject), Ok(Some(_)));
         summary.is_expired(self.core.now_ms())
             || matches!(signers::signer(view, &summary.sender_key), Ok(None))
             || (summary.kind == Kind::Draft && is_decided())
+            || summary
+                .restricted
+                .as_ref()
+                .is_some_and(|draft| draft.is_superseded(view))
     }
 
     fn view(&self) -> Result<Arc<View>, InboxFailure> {

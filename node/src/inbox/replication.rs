@@ -130,7 +130,7 @@ impl Inbox {
         if let Some(offered) = &request.offered {
             answer.stored = self.accept_copy(offered).is_some();
         } else if let Some(wanted) = Hash::from_slice(&request.wanted) {
-            answer.message = self.store.read(&wanted);
+            answer.message = self.read(&wanted);
         } else {
             let own = self.store.ids();
             if digest(&own) != request.digest {

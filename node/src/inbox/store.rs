@@ -17,6 +17,8 @@ use cairn_ledger::hash::{self, Hash};
 use cairn_proto::v1::StoredInboxMessage;
 use prost::Message as _;
 
+use super::restricted::RestrictedDraft;
+
 /// How much may be stored.
 #[derive(Debug, Clone, Copy)]
 pub struct Limits {
@@ -49,6 +51,12 @@ pub enum StoreError {
     /// The sender has sent a message about the same subject with a later time.
     #[error("a later message of this author has replaced this one")]
     Replaced,
+    /// The draft has restricted values, and can no longer be recorded.
+    #[error(
+        "the inbox no longer keeps this draft: it has restricted values, and it was recorded or rejected, or another \
+         entry has written one of its names"
+    )]
+    Obsolete,
     /// The disk failed.
     #[error("cannot write to the inbox: {0}")]
     Io(#[from] io::Error),
@@ -69,6 +77,7 @@ pub struct Summary {
     /// The id of the draft or the lottery.
     pub subject: Hash,
     pub sender_key: Bytes,
+    pub restricted: Option<RestrictedDraft>,
     id: Hash,
     sender: Bytes,
     sent_ms: u64,
@@ -89,6 +98,10 @@ impl Summary {
             },
             subject: message.content.subject(),
             sender_key: copy(&message.sender_key),
+            restricted: match &message.content {
+                Content::Draft(draft) => draft.entry.as_ref().and_then(RestrictedDraft::of),
+                Content::Tags(_) | Content::Card(_) => None,
+            },
             id: message.id,
             sender: copy(&stored.sender),
             sent_ms: message.sent_ms,
@@ -245,11 +258,18 @@ impl Store {
         is_stored.then(|| self.read_file(id))?
     }
 
+    /// The summary of the message with this id, if it is stored.
+    pub fn summary(&self, id: &Hash) -> Option<Summary> {
+        lock(&self.index).get(id).cloned()
+    }
+
     /// Deletes the messages for which `is_obsolete` is true.
     pub fn remove_if(&self, is_obsolete: impl Fn(&Summary) -> bool) {
         for id in self.ids() {
-            let summary = lock(&self.index).get(&id).cloned();
-            if summary.is_some_and(|summary| is_obsolete(&summary)) {
+            if self
+                .summary(&id)
+                .is_some_and(|summary| is_obsolete(&summary))
+            {
                 self.remove(&id);
             }
         }

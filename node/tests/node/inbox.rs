@@ -3,8 +3,10 @@
 use std::fs;
 
 use bytes::Bytes;
+use cairn_ledger::apps::kv::{self, Put, Writer};
+use cairn_ledger::chain::NEWEST_RULES;
 use cairn_ledger::data::inbox::{self, Content, Credential, MAX_DELEGATION_MS};
-use cairn_ledger::entry::Signer as _;
+use cairn_ledger::entry::{self, Draft, Signer as _};
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::inbox_service_client::InboxServiceClient;
 use cairn_proto::v1::{self, DraftAction};
@@ -215,4 +217,57 @@ async fn a_draft_survives_its_node_and_a_restart_of_all_and_is_deleted_once_reco
         files => Err(format!("{files} files")),
     })
     .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_restricted_value_leaves_the_inbox_when_another_draft_records_its_version() {
+    let mut cluster = Cluster::in_edition(NEWEST_RULES);
+    cluster.form().await;
+    cluster.caught_up(1, 0).await;
+    let chain = cluster.chain().id;
+    let key = office(1);
+    let author = own(office(1));
+    let draft = |name: &str, nonce| {
+        let put = Put {
+            name: name.to_owned(),
+            value: "positive".into(),
+            is_public: false,
+            if_version: None,
+        };
+        let write = Writer::new(chain, Hash(key.public_key()), &key).prepare(&put, 1);
+        let draft = Draft {
+            nonce: [nonce; 16],
+            not_after_ms: now_ms() + 600_000,
+            ..kv::transaction(vec![write.unwrap()])
+        };
+        entry::compose(&chain, draft, &key, &[])
+    };
+    let first = draft("patient/1", 1);
+    let [superseded, open] =
+        [&first, &draft("patient/2", 1)].map(|entry| share(&cluster, &author, entry, now_ms()));
+    for message in [&superseded, &open] {
+        send(&cluster, 1, message).await.unwrap();
+        assert!(
+            get(&cluster, 1, office(1), inbox::id(message))
+                .await
+                .is_ok()
+        );
+    }
+
+    cluster.certified(1, draft("patient/1", 2)).await;
+    let served = get(&cluster, 1, office(1), inbox::id(&superseded)).await;
+    assert_eq!(served.unwrap_err(), "absent");
+    cluster.run_ok("purge-erased", 1, &[]).await;
+    let withdrawal = Content::Draft(v1::DraftMessage {
+        entry: Some(first),
+        action: DraftAction::Withdraw.into(),
+        reason: String::new(),
+    });
+    let withdrawal = author.message(&chain, now_ms(), withdrawal).unwrap();
+    assert_eq!(
+        send(&cluster, 1, &withdrawal).await.unwrap_err(),
+        "MESSAGE_REPLACED"
+    );
+    assert_eq!(files(&cluster, 1), 1);
+    assert!(get(&cluster, 1, office(1), inbox::id(&open)).await.is_ok());
 }

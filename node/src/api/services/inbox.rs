@@ -64,7 +64,7 @@ pub(super) fn status(failure: InboxFailure) -> Status {
         InboxFailure::Store(StoreError::AuthorLimit(..) | StoreError::NodeLimit) => {
             (Code::ResourceExhausted, reason::INBOX_FULL)
         }
-        InboxFailure::Store(StoreError::Replaced) => {
+        InboxFailure::Store(StoreError::Replaced | StoreError::Obsolete) => {
             (Code::FailedPrecondition, reason::MESSAGE_REPLACED)
         }
         InboxFailure::Store(StoreError::Io(error)) => {
