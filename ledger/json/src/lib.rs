@@ -11,7 +11,7 @@
 //! - Proofs: [`proof`] verifies a proof file and shows what it proves, with the facts of a [`code`],
 //!   a [`lottery`] or a name (`kv`), and values of the `map` as their messages. [`newer`] tells a later version from an
 //!   invalid proof.
-//! - Entries: [`mentions`] finds the authors that a body names.
+//! - Entries: [`mentions`] finds the authors that a body names, and [`log`] shows entries to a program that reads the log.
 //! - Settings that the command and the packages share: [`lottery_rules`], [`gate_policy`].
 //! - Passes: [`pass`] makes them and shows a gate's verdict; [`scanned`] reads what scanners type.
 //! - Single values: [`words`] for enums and kinds of entries, [`duration`] for times, [`peer_id`] for
@@ -23,6 +23,7 @@ pub mod code;
 pub mod duration;
 pub mod gate_policy;
 pub mod kv;
+pub mod log;
 pub mod lottery;
 pub mod lottery_rules;
 mod map;

@@ -54,8 +54,9 @@ fn keep_known(schema: &Schema, fields: &mut Map<String, Value>) {
 pub fn newer(schema: &Schema, fields: &Map<String, Value>) -> Option<String> {
     fields.iter().find_map(|(name, value)| {
         let Some(field) = schema.fields.iter().find(|field| field.name == name) else {
-            // Nodes add this fact beside entries, and nothing hashes it.
-            return (name != kv::KEY).then(|| format!("the field {name} of {}", schema.name));
+            // Nodes add these facts beside entries, and nothing hashes them.
+            let is_fact = [kv::KEY, kv::TRANSACTION_KEY, kv::WRITES_KEY].contains(&name.as_str());
+            return (!is_fact).then(|| format!("the field {name} of {}", schema.name));
         };
         let is_body = std::ptr::eq(schema, v1::SignedEntry::schema()) && name == "body";
         let inner = match field.kind {

@@ -2,6 +2,7 @@
 
 use std::cell::Cell;
 
+use cairn_ledger::apps::kv::recorded;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::engine::kinds;
 use cairn_proto::schema::{Described as _, Field, Kind, Schema};
@@ -9,7 +10,7 @@ use cairn_proto::v1;
 use prost::encoding::decode_varint;
 use serde_json::{Map, Value};
 
-use crate::{PEER_ID, VARINT, peer_id, words};
+use crate::{PEER_ID, VARINT, kv, peer_id, words};
 
 /// Shows a message in another way than field by field: the HTTP interface shows proofs as files.
 pub type Instead<'a> = &'a dyn Fn(&Schema, &[u8]) -> Option<Value>;
@@ -25,7 +26,7 @@ pub enum Unshown {
 }
 
 /// A signed entry for those who are asked to sign it: its fields, and under `public_fields` the names of
-/// those in its body that everybody can read once it is recorded.
+/// those in its body that everybody can read once it is recorded. An entry of a register also has its `writes`.
 pub fn draft(bytes: &[u8]) -> Option<Value> {
     let mut shown = message(v1::SignedEntry::schema(), bytes)?;
     let entry: v1::SignedEntry = canonical::decode(bytes).ok()?;
@@ -33,6 +34,11 @@ pub fn draft(bytes: &[u8]) -> Option<Value> {
     if let Some(kind) = kinds::of(envelope.kind()) {
         let public = kind.disclosure(envelope.visibility()).public;
         shown["public_fields"] = public.iter().map(|field| field.name).collect();
+    }
+    if recorded::is_register_write(envelope.kind()) {
+        let writes = recorded::writes(&envelope, &entry.body, &entry.values);
+        let writes = writes.map(|writes| writes.iter().map(kv::write).collect::<Value>());
+        shown[kv::WRITES_KEY] = writes.into();
     }
     Some(shown)
 }

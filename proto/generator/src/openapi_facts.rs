@@ -20,7 +20,15 @@ pub fn added_properties(answer: &str) -> Map<String, Value> {
             "certificate": named("CertificateFacts"),
         })],
         "Entry" | "Outcome" | "GetReceiptResponse" => {
-            vec![json!({ "named_value": named("NamedValueFacts") })]
+            vec![json!({
+                "named_value": named("NamedValueFacts"),
+                "transaction": named("TransactionFacts"),
+                "writes": {
+                    "type": ["array", "null"],
+                    "items": named("WriteFacts"),
+                    "description": "Only for a named-value or a transaction: what it writes to its author's register. Null: the transaction comes without its body.",
+                },
+            })]
         }
         _ => Vec::new(),
     };
@@ -54,6 +62,8 @@ pub fn added_schemas() -> Map<String, Value> {
         "ApplicantResult": result(),
         "VersionFacts": object(version()),
         "NamedValueFacts": named_value(),
+        "TransactionFacts": transaction(),
+        "WriteFacts": write(),
     }))
 }
 
@@ -107,11 +117,13 @@ fn version() -> Value {
         "value": optional("string", "The value in hex, if it is present."),
         "text": optional("string", "The same as text, if it is UTF-8."),
         "is_public": optional("boolean", "Whether everybody may read the value."),
-        "commitment": optional("string", "The hash of the entry's body."),
+        "commitment": optional("string", "The hash of its NamedValue."),
         "entry_id": optional("string", "The entry of the version."),
         "leaf_index": optional("integer", "Its index in the log."),
+        "position": optional("integer", "Of its write in the transaction, from 0. Null: the entry is a named-value."),
         "timestamp_ms": optional("integer", "Timestamp of its block."),
         "signed_by": optional("string", "The key with which the author signed it."),
+        "approved_by": optional("string", "The key with which the author's approver co-signed it."),
         "erased_at_leaf": optional("integer", "The erasure, if the value is erased."),
     })
 }
@@ -122,6 +134,8 @@ fn kv() -> Value {
         "author": of("string", "The author's id."),
         "author_name": optional("string", "The author's name. Null: no author has this id."),
         "author_revoked": of("boolean", "Whether the author's key is revoked."),
+        "approver": optional("string", "The id of the author that had to co-sign every version. Null: there is none."),
+        "approver_name": optional("string", "That approver's name."),
         "author_of_key": optional("string", "If author is a later key of an author instead of an id: the id to ask for."),
         "name": of("string", "The name."),
         "versions": { "type": "array", "items": named("VersionFacts"), "description": "The proven versions, from the oldest to the latest." },
@@ -129,8 +143,8 @@ fn kv() -> Value {
     })
 }
 
-fn named_value() -> Value {
-    let mut facts = object(json!({
+fn standing() -> Value {
+    json!({
         "standing": {
             "type": "string",
             "enum": ["may-be-replaced", "rejected"],
@@ -138,10 +152,39 @@ fn named_value() -> Value {
         },
         "remark": of("string", "The same in a sentence. Show it before the value."),
         "latest_version": optional("integer", "Null, because these answers do not prove the latest version."),
+    })
+}
+
+fn transaction() -> Value {
+    let mut facts = object(standing());
+    facts["description"] = "Only for an entry of the kind transaction.".into();
+    facts
+}
+
+fn write() -> Value {
+    object(json!({
+        "name_hash": of("string", "The hash of the author's id and the name."),
+        "position": optional("integer", "In its transaction, from 0. Null: the entry is a named-value."),
+        "is_public": of("boolean", "Whether everybody may read the name and the value."),
+        "name": optional("string", "The name. Null if it is withheld or erased, and in the receipt of a transaction."),
+        "version": optional("integer", "The number of the version. Null for a named-value without its body."),
+        "value": optional("string", "The value in hex, if the name is shown."),
+        "text": optional("string", "The same as text, if it is UTF-8."),
+    }))
+}
+
+fn named_value() -> Value {
+    let more = json!({
         "name": optional("string", "The name. Null without the body."),
         "version": optional("integer", "The number of this version. Null without the body."),
         "text": optional("string", "The value, if the body is shown and the value is UTF-8."),
-    }));
+    });
+    let mut facts = object(
+        [standing(), more]
+            .into_iter()
+            .flat_map(properties)
+            .collect(),
+    );
     facts["description"] = "Only for an entry of the kind named-value.".into();
     facts
 }
