@@ -56,7 +56,7 @@ export class SignedEntry {
     this.entryId = checked(Usage, () => program.entryId(this.file));
   }
 
-  /** What the entry says: its envelope, its body and its signatures. `public_fields` names what everybody can read of the body. */
+  /** What the entry says: its envelope, its body and its signatures. `public_fields` names what everybody can read of the body, and `writes` has the names and values of a transaction. */
   get fields(): Fields {
     return JSON.parse(program.showEntry(this.file));
   }

@@ -28,6 +28,8 @@ export class CairnError extends Error {
 export class Refused extends CairnError {
   /** If values were not put: their names. */
   names: string[] = [];
+  /** @internal The block in which the rules rejected an entry, as a node says, or 0. */
+  height = 0;
 }
 
 /** What was asked for does not exist, or is not recorded yet. */
@@ -40,6 +42,8 @@ export class NotFound extends CairnError {
 export class Unknown extends CairnError {
   /** @internal */
   static override readonly usualCause = "NO_ANSWER";
+  /** If the author's quota is used up: when a node expects it to be renewed, in milliseconds since 1970. */
+  retryAtMs: number | undefined;
 }
 
 /** A node or a file did not prove what it states. Keep it as evidence, and ask another node. */

@@ -30,6 +30,12 @@ export function time(given: number = Date.now()): number {
   return given;
 }
 
+/** Half of a surrogate pair would be recorded as another character. */
+export function wellFormed(what: string, given: string): string {
+  if (typeof given !== "string" || /\p{Surrogate}/u.test(given)) throw new Usage(`${what} must be a string of whole characters`);
+  return given;
+}
+
 /** A leaf index or a serial. */
 export function index(what: string, given: number): number {
   if (!Number.isSafeInteger(given) || given < 0) throw new Usage(`${what} must be a whole number from 0 on`);

@@ -6,11 +6,12 @@
 export { type Fields, Key, SignedEntry } from "./entry.js";
 export { CairnError, InvalidProof, NotFound, Outdated, Refused, Unknown, Usage } from "./errors.js";
 export type { Bytes } from "./given.js";
-export type { Item, Putting, Written } from "./kv.js";
 export type { Listing, ListOptions } from "./listing.js";
 export type { Reading } from "./own.js";
 export { type Certified, connect, type Ledger, type Options, type Recorded, type Recording, type Status } from "./ledger.js";
 export { Gate, makePass, type Pass, type Policy, type Verdict } from "./passes.js";
-export type { Certificate, CodeStatus, Entry, Facts, NamedValue, Opening, Proof, Version } from "./proof.js";
+export type { Certificate, CodeStatus, Entry, Facts, NamedValue, Opening, Proof, RecordedWrite, Version } from "./proof.js";
 export { hashDocument, verify } from "./proof.js";
+export type { Item, Putting, TransactionOptions, TransactionWrite, Written } from "./put.js";
 export { ready } from "./ready.js";
+export type { Change, ChangedVersion, WatchOptions } from "./watch.js";

@@ -1,17 +1,20 @@
 // Records entries, and reads what is recorded.
 
+import { type Connection, proveAll, sized } from "./connection.js";
 import { type Fields, type Key, SignedEntry } from "./entry.js";
 import { checked, InvalidProof, NotFound, Refused, Unknown, Usage } from "./errors.js";
 import { type Bytes, id, index, text } from "./given.js";
-import { type Item, type Putting, Register, type Written } from "./kv.js";
-import type { Listing, ListOptions } from "./listing.js";
+import { Register } from "./kv.js";
+import { type Listing, type ListOptions, list } from "./listing.js";
 import { type Checkpoint, certified, page } from "./log.js";
-import { type Judge, Nodes, WRONG_ANSWER } from "./nodes.js";
+import { type Judge, Nodes, sleep, WRONG_ANSWER } from "./nodes.js";
 import type { Reading } from "./own.js";
-import { Known, loading, NextTrust, type Wanted } from "./program.js";
-import { type Entry, type Facts, type NamedValue, type Proof, verify } from "./proof.js";
-import { CHECKPOINT, Recent } from "./recent.js";
+import { Known, type LogPage, loading, NextTrust, PageReader, type Wanted } from "./program.js";
+import { type Entry, type Facts, type NamedValue, type Proof, type RecordedWrite, type Version, verify } from "./proof.js";
+import { draftTransaction, type Item, type Putting, put, type TransactionOptions, type TransactionWrite, transaction, type Written } from "./put.js";
+import { behind, CHECKPOINT, Recent } from "./recent.js";
 import { completeTrust } from "./trust.js";
+import { type Change, type WatchOptions, watch } from "./watch.js";
 
 /** How long a node waits for the certificate of an entry. */
 const CERTIFIED_MS = 10_000;
@@ -67,7 +70,13 @@ export type Status = {
 export type Certified = Status & { state: "certified"; leaf_index: number };
 
 /** An entry of the log. It is proven, but not its block: `height` and `timestamp_ms` are as the node says. */
-export type Recorded = Entry & {
+export type Recorded = Omit<Entry, "writes"> & {
+  /** The proven id of its author, which stays the same when the author's key is replaced. */
+  author_id: string | null;
+  /** "erased" is proven. A node could call an erased body "withheld". */
+  body_state: Version["state"];
+  /** What a "named-value" or a "transaction" writes to its author's register. `state` is like `body_state`. */
+  writes?: (RecordedWrite & { state: Version["state"] })[];
   height: number;
   /** In milliseconds since 1970. */
   timestamp_ms: number;
@@ -127,6 +136,7 @@ export class Ledger {
   readonly #nodes: Nodes;
   readonly #recent: Recent<Checkpoint>;
   readonly #known: Known;
+  readonly #connection: Connection;
   readonly #register: Register;
 
   /** @internal */
@@ -139,21 +149,17 @@ export class Ledger {
     this.#nodes = nodes;
     this.#recent = new Recent(nodes, certified(known), maxAgeMs);
     this.#known = known;
-    this.#register = new Register({
+    this.#connection = {
       chainId,
       known,
       nodes,
-      newest: async (question, judge, until) => this.#recent.current(await this.#recent.newest(question, judge, until)),
-      checkpoint: async () => this.#recent.current(await this.#recent.checkpoint(nodes.deadline())),
-      value: (namespace, key) => this.value(namespace, key),
-      current: (proof) => this.#recent.current(proof),
-      anyAge: {
-        newest: (question, judge, until) => this.#recent.newest(question, judge, until),
-        checkpoint: () => this.#recent.checkpoint(nodes.deadline()),
-        value: (namespace, key) => this.#value(namespace, key, nodes.deadline()),
-      },
+      recent: this.#recent,
+      value: (namespace, key, minTreeSize) => this.#value(namespace, key, nodes.deadline(), minTreeSize),
       submit: (entry, until) => this.#submit(entry, until),
-    });
+      authorIds: new Map(),
+      approvers: new Map(),
+    };
+    this.#register = new Register(this.#connection);
   }
 
   /** The ledger's name. */
@@ -301,7 +307,7 @@ export class Ledger {
       if (status.state === "certified") return status as Certified;
       if (status.state === "rejected") {
         const message = `entry ${id} was rejected by the rules in block ${status.height}: ${rejection(status)}`;
-        throw new Refused(message, status.reason);
+        throw Object.assign(new Refused(message, status.reason), { height: status.height });
       }
       throw new Unknown(`entry ${id} was submitted and is ${status.state}`, "", "UNDECIDED");
     };
@@ -341,6 +347,7 @@ export class Ledger {
         throw new Unknown(`it says that entry ${id} is certified, but does not prove it`, "", WRONG_ANSWER);
       });
       const { facts } = await this.#proves("receipt", (facts) => facts["entry_id"] === id)(receipt, more);
+      this.#recent.cover(facts["leaf_index"]);
       return { ...status, leaf_index: facts["leaf_index"] };
     };
   }
@@ -371,7 +378,24 @@ export class Ledger {
 
   /** Like `put` for many names. After a conflict, the others are recorded, and the error has the `names` that were not. */
   putMany(values: Item[], key: Key, options: Omit<Putting, "ifVersion">): Promise<Written[]> {
-    return this.#register.put(values, key, options);
+    return put(this.#connection, values, key, options);
+  }
+
+  /**
+   * Writes up to 1,000 names in one entry, or none of them. Throws `Refused` with the reason "VERSION_CONFLICT" if an `ifVersion`
+   * is out of date, or another value came first. The error has the `names` that caused the conflict. If the register has all
+   * values already, nothing is recorded, so it is safe to repeat a call after `Unknown`. Needs edition 10.
+   */
+  transaction(writes: TransactionWrite[], key: Key, options: TransactionOptions = {}): Promise<Written[]> {
+    return transaction(this.#connection, writes, key, options);
+  }
+
+  /**
+   * Signs the entry of `transaction` without submitting it, for an author that has an approver. The approver calls `approve`, and
+   * then anybody can `submit` the entry. Returns null if the register has all values already.
+   */
+  draftTransaction(writes: TransactionWrite[], key: Key, options: TransactionOptions = {}): Promise<SignedEntry | null> {
+    return draftTransaction(this.#connection, writes, key, options);
   }
 
   /** Proves the latest version under a name, or that there is none. `author` is an author's id, or one of its keys. */
@@ -386,7 +410,15 @@ export class Ledger {
 
   /** Lists the latest values of an author. `rests_on` says why no name is missing. */
   listValues(author: string, options: ListOptions = {}): Promise<Listing> {
-    return this.#register.list(author, options);
+    return list(this.#connection, author, options);
+  }
+
+  /**
+   * Each verified change of an author's register, in the order of the log, for ever. A transaction is one change. It throws
+   * `Unknown` if no node has a recent certificate: then watch again with the `cursor` of the last change that you applied.
+   */
+  watch(author: string, options: WatchOptions = {}): AsyncGenerator<Change> {
+    return watch(this.#connection, author, options);
   }
 
   /** Proves a health code's `effectiveStatus`. `value` is the stored record, or null if the code was never issued. */
@@ -413,13 +445,18 @@ export class Ledger {
   }
 
   /** The newest proof of a value, of any age. */
-  async #value(namespace: string, key: string, until: number): Promise<Proof> {
+  async #value(namespace: string, key: string, until: number, minTreeSize = 0): Promise<Proof> {
     const digits = key.toLowerCase();
     if (!/^([0-9a-f]{2})*$/.test(digits)) throw new Usage("the key must be hex digits, two for each byte");
-    const path = `/api/v1/map/${encodeURIComponent(namespace)}/${digits}`;
+    const path = sized(this.#connection, `/api/v1/map/${encodeURIComponent(namespace)}/${digits}`);
     const isAsked = (facts: Facts) => facts["namespace"] === namespace && facts["key"] === digits;
+    const judge: Judge<Proof> = async (answer, more) => {
+      const proof = await this.#proves("receipt", isAsked)(answer, more);
+      if (proof.treeSize < minTreeSize) throw behind();
+      return proof;
+    };
     try {
-      return await this.#recent.newest({ path }, this.#proves("receipt", isAsked), until);
+      return await this.#recent.newest({ path }, judge, until);
     } catch (error) {
       if (!(error instanceof NotFound)) throw error;
       // Of a key without a value, an honest node proves that.
@@ -467,7 +504,7 @@ export class Ledger {
 
   /** How many entries are recorded. Whoever only wants new ones follows the log from there. */
   async size(): Promise<number> {
-    return this.#recent.current(await this.#recent.checkpoint(this.#nodes.deadline())).size;
+    return this.#recent.current(await this.#recent.checkpoint(this.#nodes.deadline())).treeSize;
   }
 
   /**
@@ -475,15 +512,35 @@ export class Ledger {
    * throws `Unknown` after the last entry.
    */
   async *entries(startLeaf = 0): AsyncGenerator<Recorded> {
-    let start = index("the leaf index", startLeaf);
-    let size = 0;
+    const reader = new PageReader();
+    try {
+      yield* this.#entries(reader, index("the leaf index", startLeaf));
+    } finally {
+      reader.free();
+    }
+  }
+
+  async *#entries(reader: PageReader, startLeaf: number): AsyncGenerator<Recorded> {
+    for (let start = startLeaf, size = 0; ; ) {
+      const verified = await page(this.#nodes, this.#known, start, start < size);
+      if (verified) {
+        const entries = await this.#shown(reader, verified).finally(() => verified.free());
+        yield* entries;
+        start += entries.length;
+      } else {
+        // Only a recent certificate shows that the log ends here.
+        size = await this.size();
+        if (size <= start) return;
+      }
+    }
+  }
+
+  /** Adds what the map proves: the authors' ids, and what is erased. */
+  async #shown(reader: PageReader, verified: LogPage): Promise<Recorded[]> {
     for (;;) {
-      const entries = await page<Recorded>(this.#nodes, this.#known, start, start < size);
-      yield* entries;
-      start += entries.length;
-      // Only a recent certificate shows that the log ends here.
-      if (entries.length === 0) size = await this.size();
-      if (entries.length === 0 && size <= start) return;
+      const { entries, keys } = JSON.parse(reader.show(verified));
+      if (entries) return entries;
+      await proveAll(this.#connection, keys, verified.treeSize, (file) => reader.addProof(this.#known, file));
     }
   }
 
@@ -492,16 +549,16 @@ export class Ledger {
    * certificate. To continue later, store `leaf_index` of the last entry, and start after it.
    */
   async *follow(startLeaf = 0, pauseMs = 1_000): AsyncGenerator<Recorded> {
-    for (let start = startLeaf; ; ) {
-      for await (const entry of this.entries(start)) {
-        start = entry.leaf_index + 1;
-        yield entry;
+    const reader = new PageReader();
+    try {
+      for (let start = index("the leaf index", startLeaf); ; await sleep(pauseMs)) {
+        for await (const entry of this.#entries(reader, start)) {
+          start = entry.leaf_index + 1;
+          yield entry;
+        }
       }
-      await sleep(pauseMs);
+    } finally {
+      reader.free();
     }
   }
-}
-
-function sleep(ms: number): Promise<void> {
-  return new Promise((resume) => setTimeout(resume, ms));
 }

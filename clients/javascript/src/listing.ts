@@ -1,15 +1,16 @@
-// Lists an author's present values. The members' indexes say which names there are, and the map proves the latest version of each.
+// Lists an author's present values. The members' indexes or the log say which names there are, and the map proves the latest
+// version of each.
 
-import type { Fields } from "./entry.js";
-import { checked, InvalidProof, Unknown } from "./errors.js";
-import { type Checkpoint, entriesAt, proven } from "./log.js";
-import type { Judge, Nodes } from "./nodes.js";
-import { ownBodies, type Reading } from "./own.js";
-import { checkAuthor, type Known, NextListing } from "./program.js";
-import { type Entry, type Proof, type Version, withBytes } from "./proof.js";
+import { authorOf, authorRecord, BATCH, type Connection, inParallel, latestValues, searchIndexes } from "./connection.js";
+import { checked, InvalidProof, Usage } from "./errors.js";
+import { id, wellFormed } from "./given.js";
+import { page } from "./log.js";
+import type { Reading } from "./own.js";
+import { NextListing } from "./program.js";
+import { type Version, withBytes } from "./proof.js";
 
-/** The most leaves in an answer of an index, and the most names that a node proves at once. */
-const PAGE = 1_000;
+/** The responses with values that are requested at once. */
+const IN_FLIGHT = 2;
 
 export type ListOptions = Reading & {
   /** Only names that begin with this. The work is the same, because nodes know names only by their hashes. */
@@ -23,6 +24,9 @@ export type Listing = {
   author_name: string;
   /** Whether the author's key is revoked. */
   author_revoked: boolean;
+  /** The id and the name of the author that had to co-sign every value. Null: the author has no approver. */
+  approver: string | null;
+  approver_name: string | null;
   prefix: string;
   /** Sorted by name. */
   values: (Version & { name: string })[];
@@ -30,8 +34,8 @@ export type Listing = {
   withheld: number;
   /** The same for erased ones. */
   erased: number;
-  /** Why no name is missing: two institutions' indexes were united, or only one answered. */
-  rests_on: "two-indexes" | "one-index";
+  /** Why no name is missing: two institutions' indexes were united, only one answered, or the whole log was read. */
+  rests_on: "two-indexes" | "one-index" | "log";
   /** These institutions. */
   indexes: string[];
   /** The same in a sentence. */
@@ -40,64 +44,61 @@ export type Listing = {
   latest_as_of_ms: number;
 };
 
-/** What this needs of a connection. @internal */
-export type Source = { nodes: Nodes; known: Known; checkpoint: Checkpoint; value(namespace: string, key: string): Promise<Proof> };
-
-/** `author` is an id. @internal */
-export async function list(from: Source, author: string, { prefix = "", ownKey, allowRevoked }: ListOptions): Promise<Listing> {
-  const { nodes, known } = from;
-  const record = JSON.stringify((await from.value("author", author)).value);
-  const next = checked(InvalidProof, () => new NextListing(known, from.checkpoint.answer, author, record, prefix));
-  checked(InvalidProof, () => checkAuthor(JSON.parse(next.facts()).author_revoked, allowRevoked === true));
-  const hashes = await nameHashes(from, next, author);
-  for (let done = 0; done < hashes.length; ) {
-    const names = hashes.slice(done, done + PAGE);
-    const judge: Judge<number> = async (answer, more) => {
-      const lacking = JSON.parse(answer).page.versions.filter((one: Fields) => one["erased"]);
-      const bodies = await ownBodies(known, ownKey, lacking.map((one: Fields) => one["state"].leaf_index), more);
-      const count = await proven(known, more, () => next.add(known, names, answer, bodies));
-      if (count === 0) throw new Unknown("the node does not have the newest versions yet", "", "OLD_ANSWER");
-      return count;
-    };
-    done += await nodes.ask({ path: "/api/v1/values", body: JSON.stringify({ name_hashes: names }) }, judge, nodes.deadline());
+/** @internal */
+export async function list(connection: Connection, given: string, options: ListOptions): Promise<Listing> {
+  const { prefix = "", ownKey, allowRevoked, ...others } = options;
+  const [unknown] = Object.keys(others);
+  if (unknown !== undefined) throw new Usage(`${unknown} is unknown: the options are prefix, ownKey and allowRevoked`);
+  const { known, nodes, recent } = connection;
+  const author = await authorOf(connection, id("the author's id", given));
+  const record = await authorRecord(connection, author, allowRevoked);
+  const { answer, treeSize } = recent.current(await recent.checkpoint(nodes.deadline()));
+  const next = checked(InvalidProof, () => new NextListing(known, answer, author, record.file, wellFormed("the prefix", prefix)));
+  try {
+    if (record.value.approver) next.nameApprover((await authorRecord(connection, record.value.approver, true)).value.name);
+    const hashes = await nameHashes(connection, next, author, treeSize);
+    const nextBatch = () => (hashes.length > 0 ? hashes.splice(-BATCH) : undefined);
+    await inParallel(IN_FLIGHT, nextBatch, async (batch) => {
+      while (batch.length > 0) {
+        const latest = recent.current(await latestValues(connection, batch, { ownKey, isRecent: (found) => found.treeSize >= treeSize }));
+        batch.splice(0, latest.count);
+        for (const key of latest.signers()) next.addOwner(key, await authorOf(connection, key, latest.treeSize));
+        checked(InvalidProof, () => next.add(latest));
+      }
+    });
+    const listing = JSON.parse(next.summary());
+    for (;;) {
+      const values = JSON.parse(next.takeValues(BATCH));
+      if (values.length === 0) return listing;
+      listing.values.push(...values.map(withBytes));
+    }
+  } finally {
+    next.free();
   }
-  const listing = JSON.parse(next.facts());
-  return { ...listing, values: listing.values.map(withBytes) };
 }
 
-async function nameHashes(from: Source, next: NextListing, author: string): Promise<string[]> {
+async function nameHashes(connection: Connection, next: NextListing, author: string, treeSize: number): Promise<string[]> {
+  const { known, nodes } = connection;
   const found = new Set<string>();
-  const isOwn = new Map<string, boolean>();
-  for (let start = 0; start < from.checkpoint.size; ) {
-    const { leaves, end } = await united(from, next, author, start);
-    for await (const { entry_kind, envelope } of entriesAt<Entry>(from.nodes, from.known, leaves)) {
-      // An index may name any leaves.
-      if (entry_kind !== "named-value") continue;
-      const key = envelope["author"];
-      if (!isOwn.has(key)) {
-        const { value } = await from.value("author key", key);
-        if (!value) throw new Unknown(`no node knows the author of the key ${key} yet`, "", "OLD_ANSWER");
-        isOwn.set(key, value.author === author);
-      }
-      if (isOwn.get(key)) found.add(envelope["subject"]);
+  let start = 0;
+  while (start < treeSize) {
+    const body = JSON.stringify({ author, start_leaf: start, tree_size: treeSize });
+    const responses = await searchIndexes(nodes, { path: "/api/v1/names", body }, (response) => next.institution(known, start, response));
+    if (responses.size === 0) break;
+    next.restsOn([...responses.keys()]);
+    for (const response of responses.values()) for (const hash of response["name_hashes"]) found.add(hash);
+    start = Math.min(...Array.from(responses.values(), (response) => response["next_leaf"] || treeSize));
+  }
+  // What no index has listed comes from the log.
+  while (start < treeSize) {
+    const entries = await page(nodes, known, start, true);
+    if (!entries) continue;
+    const written: [string, string[]][] = JSON.parse(entries.writtenNames());
+    for (const [key, hashes] of written) {
+      if ((await authorOf(connection, key, entries.treeSize)) === author) for (const hash of hashes) found.add(hash);
     }
-    start = end;
+    start += entries.count;
+    entries.free();
   }
   return [...found];
-}
-
-/** The leaves from `start` on that the indexes of up to two institutions name, and the leaf before which they are complete. */
-async function united({ nodes, known, checkpoint }: Source, next: NextListing, author: string, start: number) {
-  const body = JSON.stringify({ kinds: ["named-value"], signers: [author], start_leaf: start, tree_size: checkpoint.size });
-  const answers = new Map<string, number[]>();
-  const judge: Judge<void> = (answer) => {
-    answers.set(checked(InvalidProof, () => next.institution(known, start, answer)), JSON.parse(answer).leaf_indexes);
-  };
-  const [question, until] = [{ path: "/api/v1/leaves", body }, nodes.deadline()];
-  const { node } = await nodes.answer(question, judge, until);
-  await nodes.askAll(question, judge, until, () => answers.size > 1, nodes.others(node));
-  next.restsOn([...answers.keys()]);
-  const all = [...answers.values()];
-  const end = Math.min(checkpoint.size, ...all.map((leaves) => (leaves[PAGE - 1] ?? checkpoint.size) + 1));
-  return { leaves: [...new Set(all.flat())].filter((leaf) => leaf < end).sort((one, other) => one - other), end };
 }

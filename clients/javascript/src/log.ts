@@ -2,13 +2,13 @@
 
 import { checked, InvalidProof, Unknown } from "./errors.js";
 import type { Judge, Nodes, Question } from "./nodes.js";
-import type { Known } from "./program.js";
+import { type Known, LogPage } from "./program.js";
 
 /** How many entries are read at once. */
 const PAGE = 200;
 
 /** A verified checkpoint, and the answer that had it. */
-export type Checkpoint = { size: number; latestAsOfMs: number; answer: string };
+export type Checkpoint = { treeSize: number; latestAsOfMs: number; answer: string };
 
 export function certified(known: Known): Judge<Checkpoint> {
   return async (answer, more) => ({ ...JSON.parse(await proven(known, more, () => known.checkpoint(answer))), answer });
@@ -27,13 +27,13 @@ export async function proven<T>(known: Known, more: (question: Question) => Prom
   }
 }
 
-/** The next page of verified entries from the leaf `start` on. If that leaf `isRecorded`, a node that lists nothing is behind. */
-export function page<Entry>(nodes: Nodes, known: Known, start: number, isRecorded: boolean): Promise<Entry[]> {
-  const judge: Judge<Entry[]> = async (listing, more) => {
+/** The next page of verified entries from the leaf `start` on, if there is one. If that leaf `isRecorded`, a node that lists nothing is behind. */
+export function page(nodes: Nodes, known: Known, start: number, isRecorded: boolean): Promise<LogPage | undefined> {
+  const judge: Judge<LogPage | undefined> = async (listing, more) => {
     const listed: unknown[] = JSON.parse(listing).entries;
     if (listed.length === 0) {
       if (isRecorded) throw new Unknown(`it does not send leaf ${start}, which is recorded`, "", "NODE_BEHIND");
-      return [];
+      return undefined;
     }
     const leaves = listed.map((_, at) => start + at);
     return included(known, more, leaves, listing);
@@ -41,20 +41,15 @@ export function page<Entry>(nodes: Nodes, known: Known, start: number, isRecorde
   return nodes.ask({ path: `/api/v1/entries?page_size=${PAGE}&start_leaf=${start}` }, judge, nodes.deadline());
 }
 
-/** The verified entries at these leaves, without their bodies. */
-export async function* entriesAt<Entry>(nodes: Nodes, known: Known, leaves: number[]): AsyncGenerator<Entry> {
-  for (let done = 0; done < leaves.length; ) {
-    const asked = leaves.slice(done, done + PAGE);
-    const judge: Judge<Entry[]> = (listing, more) => included(known, more, asked.slice(0, JSON.parse(listing).entries.length || 1), listing);
-    const body = JSON.stringify({ leaf_indexes: asked, without_bodies: true });
-    const entries = await nodes.ask({ path: "/api/v1/leaves/entries", body }, judge, nodes.deadline());
-    yield* entries;
-    done += entries.length;
-  }
+/** The verified entries at the first of these leaves. */
+export function entriesAt(nodes: Nodes, known: Known, leaves: number[]): Promise<LogPage> {
+  const asked = leaves.slice(0, PAGE);
+  const judge: Judge<LogPage> = (listing, more) => included(known, more, asked.slice(0, JSON.parse(listing).entries.length || 1), listing);
+  return nodes.ask({ path: "/api/v1/leaves/entries", body: JSON.stringify({ leaf_indexes: asked }) }, judge, nodes.deadline());
 }
 
 /** Verifies that a node's `listing` has the entries at these leaves. */
-async function included<Entry>(known: Known, more: (question: Question) => Promise<string>, leaves: number[], listing: string): Promise<Entry[]> {
+async function included(known: Known, more: (question: Question) => Promise<string>, leaves: number[], listing: string): Promise<LogPage> {
   const proofs = await more({ path: "/api/v1/inclusions", body: JSON.stringify({ leaf_indexes: leaves }) });
-  return JSON.parse(await proven(known, more, () => known.entries(Float64Array.from(leaves), listing, proofs)));
+  return proven(known, more, () => new LogPage(known, Float64Array.from(leaves), listing, proofs));
 }

@@ -80,6 +80,16 @@ export class Nodes {
     this.#at = this.#nodes.indexOf(node);
   }
 
+  /** Goes on with the next node. */
+  moveOn(): void {
+    this.#at++;
+  }
+
+  /** The number of nodes that are not named as replicas. */
+  get memberCount(): number {
+    return this.#nodes.length - this.#replicas.size;
+  }
+
   /** When a call ends that begins now. */
   deadline(): number {
     return Date.now() + this.#timeoutMs;
@@ -114,7 +124,9 @@ export class Nodes {
         for (const [suspect, why] of suspects) this.warn(suspect, why);
         return { node, value };
       } catch (error) {
-        const isRefusal = error instanceof NotFound ? !question.mayBeAbsent : error instanceof Refused;
+        // Waiting for a quota that is renewed after the timeout is in vain.
+        const isFinal = error instanceof Refused || (error instanceof Unknown && (error.retryAtMs ?? 0) > until);
+        const isRefusal = error instanceof NotFound ? !question.mayBeAbsent : isFinal;
         refusals.delete(node);
         busy.delete(node);
         if (error instanceof InvalidProof) {
@@ -141,7 +153,7 @@ export class Nodes {
         const all = [...failed].map(([node, why]) => `${node}: ${why}`).join("; ");
         throw worst ?? new Unknown(`no result within ${this.#timeoutMs / 1000} s; ${all}`, "", cause);
       }
-      await new Promise((resume) => setTimeout(resume, pause * (0.5 + Math.random() / 2)));
+      await sleep(pause * (0.5 + Math.random() / 2));
       pause = Math.min(pause * 2, LAST_PAUSE_MS);
     }
   }
@@ -246,6 +258,10 @@ export class Nodes {
   }
 }
 
+export function sleep(ms: number): Promise<void> {
+  return new Promise((resume) => setTimeout(resume, Math.max(0, ms)));
+}
+
 /** The error for an answer that this package cannot verify. */
 function notProven(node: string, { message, reason }: InvalidProof): CairnError {
   if (reason !== "NEWER_VERSION") return new InvalidProof(`${node}: ${message}`, reason);
@@ -254,7 +270,7 @@ function notProven(node: string, { message, reason }: InvalidProof): CairnError 
 
 /** The error that a node or a proxy answered with. */
 function failure({ status, headers }: Response, text: string): CairnError {
-  let error: { code?: string; reason?: string; message?: string } | null = null;
+  let error: { code?: string; reason?: string; message?: string; status?: { height?: unknown } } | null = null;
   try {
     error = JSON.parse(text);
   } catch {
@@ -268,6 +284,11 @@ function failure({ status, headers }: Response, text: string): CairnError {
     return new InvalidProof(`HTTP ${status}, and no answer of a node: is the address right?`);
   }
   // The JSON of a proxy may have other types.
-  if (isTemporary(String(code), String(reason), headers.has("retry-after"))) return new Unknown(told, reason);
-  return code === "NOT_FOUND" ? new NotFound(told, reason) : new Refused(told, reason);
+  if (isTemporary(String(code), String(reason), headers.has("retry-after"))) {
+    const unknown = new Unknown(told, reason);
+    if (reason === "ALLOWANCE_SPENT") unknown.retryAtMs = Date.now() + 1_000 * (Number(headers.get("retry-after")) || 0);
+    return unknown;
+  }
+  if (code === "NOT_FOUND") return new NotFound(told, reason);
+  return Object.assign(new Refused(told, reason), { height: Number(error?.status?.height) || 0 });
 }

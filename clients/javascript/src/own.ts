@@ -7,7 +7,7 @@ import { type Known, ownRequest } from "./program.js";
 
 /** How often a request is signed for another member: a load balancer may pass each call to another one. */
 const ATTEMPTS = 64;
-/** The most leaves of a request. */
+/** The most versions of a request. */
 const BATCH = 1_000;
 
 export type Reading = {
@@ -17,17 +17,20 @@ export type Reading = {
   allowRevoked?: boolean;
 };
 
-/** The bodies at these leaves, in hex, by leaf. `more` asks one node. They are verified with the proof that they belong to. @internal */
-export async function ownBodies(known: Known, key: Key | undefined, leaves: number[], more: (question: Question) => Promise<string>): Promise<string> {
-  const found: Record<number, string> = {};
-  for (let [done, member, attempts] = [0, 0, 0]; key && done < leaves.length; ) {
-    const asked = leaves.slice(done, done + BATCH);
-    const body = checked(Usage, () => ownRequest(known, key.secret, member, Date.now(), Float64Array.from(asked)));
+/** Where a version is. @internal */
+export type Located = { leaf_index: number; position?: number | null };
+
+/** The bodies of these versions, as JSON. `more` asks one node. They are verified with the proof that they belong to. @internal */
+export async function ownBodies(known: Known, key: Key | undefined, versions: Located[], more: (question: Question) => Promise<string>): Promise<string> {
+  const found: [number[], string][] = [];
+  for (let [done, member, attempts] = [0, 0, 0]; key && done < versions.length; ) {
+    const asked = versions.slice(done, done + BATCH).map(({ leaf_index, position }) => [leaf_index, position ?? 0]);
+    const body = checked(Usage, () => ownRequest(known, key.secret, member, Date.now(), JSON.stringify(asked)));
     const answer: { member: number; bodies: string[] } = JSON.parse(await more({ path: "/api/v1/values/own", body, isPrivate: true }));
     attempts = answer.bodies.length > 0 ? 0 : attempts + 1;
     if (attempts === ATTEMPTS) throw new InvalidProof("the node does not send the bodies that it was asked for");
-    asked.forEach((leaf, at) => {
-      found[leaf] = answer.bodies[at] ?? "";
+    asked.forEach((location, at) => {
+      found.push([location, answer.bodies[at] ?? ""]);
     });
     done += answer.bodies.length;
     member = answer.member;

@@ -37,7 +37,26 @@ export type Entry = {
   body: Fields | null;
   /** Only for a value under a name. An entry does not show whether its value still holds: ask `get`. */
   named_value?: { standing: "may-be-replaced"; remark: string; name: string | null; version: number | null; text: string | null };
+  /** The same for a transaction. */
+  transaction?: { standing: "may-be-replaced"; remark: string };
+  /** What an entry of either kind writes to its author's register. Null: the proof lacks the transaction's body. */
+  writes?: RecordedWrite[] | null;
   certificate: Certificate;
+};
+
+/** One write of an entry. Its name and value are null if they are restricted, and in the receipt of a transaction. */
+export type RecordedWrite = {
+  name_hash: string;
+  /** In its transaction, from 0. Null: the entry is a "named-value". */
+  position: number | null;
+  is_public: boolean;
+  name: string | null;
+  /** Null for a "named-value" without its body. */
+  version: number | null;
+  /** In hex. */
+  value: string | null;
+  /** The value, if it is UTF-8. */
+  text: string | null;
 };
 
 /** What a proof states. The other keys depend on its kind: docs/clients.md lists them. */
@@ -78,6 +97,11 @@ export class Proof {
   get latestAsOfMs(): number {
     return this.facts.certificate.latest_as_of_ms;
   }
+
+  /** @internal */
+  get treeSize(): number {
+    return this.facts.certificate.tree_size;
+  }
 }
 
 /** One proven version under a name. */
@@ -91,10 +115,14 @@ export type Version = {
   /** The value, if it is UTF-8. */
   text: string | null;
   is_public: boolean;
-  /** The hash of the entry's body. */
+  /** The hash of the name, the version and the value. */
   commitment: string;
   entry_id: string;
   leaf_index: number;
+  /** Of its write in the transaction, from 0. Null: the entry is a "named-value". */
+  position: number | null;
+  /** The key with which the author's approver co-signed it. Null: the author has no approver. */
+  approved_by: string | null;
   /** Of the entry's block, in milliseconds since 1970. */
   timestamp_ms: number;
 };
@@ -114,6 +142,16 @@ export class NamedValue extends Proof {
   /** Whether the author's key is revoked. If it was stolen, the thief may have put the value. */
   get authorRevoked(): boolean {
     return this.facts["author_revoked"];
+  }
+
+  /** The id of the author that had to co-sign every version, and has. Null: the author has no approver. */
+  get approver(): string | null {
+    return this.facts["approver"];
+  }
+
+  /** That approver's name. */
+  get approverName(): string | null {
+    return this.facts["approver_name"];
   }
 
   /** The latest value. Null: it is proven that there is none. Throws `Refused` if it is withheld or erased. */
@@ -142,7 +180,12 @@ export function withBytes(facts: Fields): Fields {
 }
 
 function unhex(digits: string | null): Uint8Array | null {
-  return digits === null ? null : Uint8Array.from(digits.match(/../g) ?? [], (byte) => Number.parseInt(byte, 16));
+  if (digits === null) return null;
+  const decoded = new Uint8Array(digits.length / 2);
+  // The digits are from the WebAssembly part, so they are valid and in lower case.
+  const nibble = (at: number) => digits.charCodeAt(at) - (digits.charCodeAt(at) < 97 ? 48 : 87);
+  for (let at = 0; at < decoded.length; at++) decoded[at] = 16 * nibble(2 * at) + nibble(2 * at + 1);
+  return decoded;
 }
 
 /**

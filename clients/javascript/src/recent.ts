@@ -1,4 +1,5 @@
 // Chooses a node that is not behind, and refuses stale responses, by the rules of the Rust client.
+// A response that lacks a write of this connection is never accepted.
 
 import { NotFound, Unknown } from "./errors.js";
 import type { Answer, Judge, Nodes, Question } from "./nodes.js";
@@ -12,7 +13,12 @@ const CATCH_UP_MS = 300;
 export const CHECKPOINT: Question = { path: "/api/v1/checkpoint" };
 
 /** An answer under a node's newest certificate. */
-export type Dated = { readonly latestAsOfMs: number };
+export type Dated = { readonly latestAsOfMs: number; readonly treeSize: number };
+
+/** The error for a response that will soon be newer. The node is asked again, or the next one. */
+export function behind(): Unknown {
+  return new Unknown("the node does not have the newest certificate yet; call again", "", "OLD_ANSWER");
+}
 
 /** How old an answer is. This machine's clock may be behind. */
 function age({ latestAsOfMs }: Dated): number {
@@ -39,12 +45,23 @@ export class Recent<Checkpoint extends Dated> {
   /** The last answer with a newest certificate. */
   #last: Answer<Dated> | undefined;
   #searchFailedAt = 0;
+  #minTreeSize = 0;
 
   /** `certified` verifies a node's newest checkpoint. */
   constructor(nodes: Nodes, certified: Judge<Checkpoint>, maxAgeMs: number) {
     this.#nodes = nodes;
     this.#certified = certified;
     this.#maxAgeMs = maxAgeMs;
+  }
+
+  /** The size of a log that has all writes of this connection. */
+  get minTreeSize(): number {
+    return this.#minTreeSize;
+  }
+
+  /** Makes later reads cover the certified entry at this leaf. */
+  cover(leafIndex: number): void {
+    this.#minTreeSize = Math.max(this.#minTreeSize, leafIndex + 1);
   }
 
   /** Returns a response that is recent enough to say what holds now, or throws `Unknown`. `what` says what is then unknown. */
@@ -70,7 +87,14 @@ export class Recent<Checkpoint extends Dated> {
   }
 
   /** A recent answer, or else the newest one of all nodes. Later calls go to the node that gave it. */
-  async newest<T extends Dated>(question: Question, judge: Judge<T>, until: number): Promise<T> {
+  async newest<T extends Dated>(question: Question, verified: Judge<T>, until: number): Promise<T> {
+    const { minTreeSize } = this;
+    // An old or dishonest node ignores the size in the request.
+    const judge: Judge<T> = async (answer, more) => {
+      const response = await verified(answer, more);
+      if (response.treeSize < minTreeSize) throw behind();
+      return response;
+    };
     let best = await this.#found(question, judge, until);
     if (!this.#isRecent(best.value) && Math.abs(Date.now() - this.#searchFailedAt) >= ASK_AGAIN_MS) {
       for (const other of await this.#nodes.askAll(question, judge, until, (response) => this.#isRecent(response))) {
@@ -79,7 +103,8 @@ export class Recent<Checkpoint extends Dated> {
       this.#nodes.use(best.node);
       if (!this.#isRecent(best.value)) this.#searchFailedAt = Date.now();
     }
-    this.#last = best;
+    // Not the response itself, which may be large, or be freed.
+    this.#last = { node: best.node, value: { latestAsOfMs: best.value.latestAsOfMs, treeSize: best.value.treeSize } };
     return best.value;
   }
 

@@ -2,17 +2,19 @@
 
 use std::sync::Arc;
 
-use cairn_json::{lottery_rules, newer, proof, read, words};
+use cairn_json::{lottery_rules, newer, read, words};
 use cairn_ledger::chain::{Chain, NEWEST_RULES};
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::edition::TRANSACTIONS;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::engine::kinds::chosen_visibility;
 use cairn_ledger::entry::{self, Draft, again};
 use cairn_ledger::runtime::idempotency;
+use cairn_ledger::verify::VerifiedValue;
 use cairn_ledger::verify::pinned::Pinned;
 use cairn_ledger::{hash, verify};
 use cairn_proto::v1::{self, EntryKind, RejectReason};
-use serde_json::{Value, json};
+use serde_json::json;
 use wasm_bindgen::prelude::*;
 
 use crate::offline::draft;
@@ -73,6 +75,13 @@ impl Known {
         self.edition.is_some()
     }
 
+    /// Whether the ledger is known to have transactions. Then all of its nodes know `min_tree_size`.
+    #[wasm_bindgen(getter, js_name = hasTransactions)]
+    pub fn has_transactions(&self) -> bool {
+        self.edition
+            .is_some_and(|edition| TRANSACTIONS.is_in(edition))
+    }
+
     /// Verifies and adds the membership changes in a node's answer. Returns whether any was new.
     pub fn learn(&mut self, answer: &str) -> Result<bool, JsError> {
         let answer = Answer::<v1::GetEpochChangesResponse>::read(answer)?;
@@ -85,37 +94,7 @@ impl Known {
         let checkpoint = self.certified(answer)?;
         let (header, as_of_ms) = (checkpoint.header(), checkpoint.latest_as_of_ms());
         self.edition = self.edition.max(Some(header.rules_version));
-        Ok(json!({"size": header.tree_size, "latestAsOfMs": as_of_ms}).to_string())
-    }
-
-    /// Verifies the entries of a listing that must have these `leaves`, with their inclusion proofs.
-    /// Returns a list as JSON.
-    pub fn entries(&self, leaves: &[f64], listing: &str, proofs: &str) -> Result<String, JsError> {
-        let answer = Answer::<v1::ListEntriesResponse>::read(listing)?;
-        let proven = Answer::<v1::BatchGetInclusionProofsResponse>::read(proofs)?;
-        let (listing, proofs) = (&answer.message, &proven.message);
-        let sent = listing.entries.iter().map(|entry| entry.leaf_index as f64);
-        if !sent.eq(leaves.iter().copied()) {
-            let first = leaves.first().unwrap_or(&0.0);
-            return Err(JsError::new(&format!(
-                "the node sent other entries than those from leaf {first} on"
-            )));
-        }
-        let checkpoint = self
-            .pinned
-            .certify(&proofs.checkpoint.clone().unwrap_or_default());
-        let checkpoint =
-            checkpoint.map_err(|why| proven.unproven(&why, newer::of_certificate(&why)))?;
-        let verified = verify::page(&checkpoint, &listing.entries, &proofs.proofs);
-        let verified = verified.map_err(|(leaf, why)| {
-            answer.unproven(
-                format_args!("leaf {leaf} is not proven: {why}"),
-                newer::of_proof(&why),
-            )
-        })?;
-        let shown = listing.entries.iter().zip(&verified);
-        let shown = shown.map(|(entry, verified)| proof::listed(entry, verified));
-        Ok(Value::Array(shown.collect()).to_string())
+        Ok(json!({"treeSize": header.tree_size, "latestAsOfMs": as_of_ms}).to_string())
     }
 
     /// Prepares an entry of this kind, with its fields as JSON. `approvers` are the secrets of those who
@@ -131,7 +110,7 @@ impl Known {
     ) -> Result<Wanted, JsError> {
         // The message may begin with a name of the caller, which must not be read as the class.
         let usage = |why: String| crate::error_of("Usage", "", why);
-        let kind = words::parse_kind(kind).map_err(usage)?;
+        let kind = words::parse_form_kind(kind).map_err(usage)?;
         let fields = object("the fields", fields)?;
         let body = match kind.kind {
             EntryKind::LotteryOpen => {
@@ -172,8 +151,7 @@ impl Known {
         let nonce = random.try_into();
         let nonce = nonce.map_err(|_| JsError::new("16 random bytes are needed"))?;
         let now_ms = wanted.draft.not_after_ms - wanted.lifetime_ms;
-        let lifetime_ms = self.pinned.chain().limits().max_entry_lifetime_ms / 2;
-        Ok(self.compose_entry(wanted, nonce, now_ms + lifetime_ms))
+        Ok(self.compose_entry(wanted, nonce, now_ms + self.draft_lifetime_ms()))
     }
 
     /// Signs the entry so that it is the same one when this is done again within minutes. `step` is 0 for the one of
@@ -238,10 +216,28 @@ impl Known {
         certified.map_err(|why| answer.unproven(&why, newer::of_certificate(&why)))
     }
 
+    /// The value of the map that a proof file proves.
+    pub(crate) fn map_value(&self, file: &str) -> Result<VerifiedValue, JsError> {
+        let chain = self.pinned.chain();
+        let receipt = verify::open_file(&chain.id, file.as_bytes())?.map_receipt;
+        Ok(verify::map_receipt(chain, &receipt.unwrap_or_default())?)
+    }
+
+    /// The author's record that a proof file proves.
+    pub(crate) fn author_record(&self, file: &str) -> Result<v1::Author, JsError> {
+        let record = self.map_value(file)?.value;
+        Ok(canonical::decode(&record.unwrap_or_default())?)
+    }
+
     pub(crate) fn edition(&self) -> Result<u32, JsError> {
         let unknown =
             "no node has proven which edition of the rules the ledger uses; call size() first";
         self.edition.ok_or_else(|| error_of("Unknown", "", unknown))
+    }
+
+    /// How long others have to approve an entry.
+    pub(crate) fn draft_lifetime_ms(&self) -> u64 {
+        self.pinned.chain().limits().max_entry_lifetime_ms / 2
     }
 
     fn compose_entry(&self, wanted: &Wanted, nonce: [u8; 16], not_after_ms: u64) -> String {

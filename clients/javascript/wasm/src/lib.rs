@@ -5,7 +5,9 @@
 //! all calls to nodes, are in `clients/javascript/src`.
 //!
 //! - `ledger`: signing and verifying for one ledger, from its genesis and members.
-//! - `kv`: values under names. `listing`: all of one author. `confusable`: new names that look like existing ones.
+//! - `kv`: reads of one name. `latest`: the latest versions of many names. `listing`: all values of one author.
+//! - `put`: one call that puts values. `confusable`: its new names that look like existing ones.
+//! - `log`: pages of entries. `watch`: the changes of one author's register.
 //! - `offline`: hashes, signed entries as files, and proofs.
 //! - `passes`: makes passes, and verifies them as a gate does.
 //! - `trust`: the next trust file of a gate.
@@ -14,11 +16,15 @@
 
 mod confusable;
 mod kv;
+mod latest;
 mod ledger;
 mod listing;
+mod log;
 mod offline;
 mod passes;
+mod put;
 mod trust;
+mod watch;
 
 use std::fmt::Display;
 

@@ -1,28 +1,34 @@
-//! Verifies the answers from which an author's present values are listed.
+//! Verifies the responses from which an author's present values are listed.
 
-use cairn_json::newer;
+use std::collections::{BTreeMap, BTreeSet};
+
+use bytes::Bytes;
+use cairn_ledger::apps::kv::recorded;
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::engine::{index, own_values};
-use cairn_ledger::verify;
+use cairn_ledger::engine::index::names;
 use cairn_ledger::verify::facts::{Listing, RestsOn};
-use cairn_proto::v1::{self, EntryKind};
+use cairn_proto::v1;
+use serde_json::{Value, json};
 use wasm_bindgen::prelude::*;
 
-use crate::kv::read_bodies;
+use crate::latest::LatestValues;
 use crate::ledger::Known;
+use crate::log::LogPage;
 use crate::{Answer, id};
 
 /// A listing that is being made.
 #[wasm_bindgen]
 pub struct NextListing {
     listing: Listing,
+    /// The proven author of each key.
+    owners: BTreeMap<Bytes, Bytes>,
     /// The search ends with its log.
     checkpoint: CertifiedCheckpoint,
 }
 
 #[wasm_bindgen]
 impl NextListing {
-    /// Begins with the answer of `GetCheckpoint`, and the proven record of the author with this id.
+    /// Begins with the response of `GetCheckpoint`, and the proof file of the record of the author with this id.
     #[wasm_bindgen(constructor)]
     pub fn new(
         known: &Known,
@@ -32,88 +38,120 @@ impl NextListing {
         prefix: &str,
     ) -> Result<NextListing, JsError> {
         let author = id("the author's id", author)?.to_bytes();
-        let mut listing = Listing::new(author, Answer::read(record)?.message, prefix);
+        let record = known.author_record(record)?;
+        let mut listing = Listing::new(author, record, prefix);
         let checkpoint = known.certified(checkpoint)?;
         listing.latest_as_of_ms = checkpoint.latest_as_of_ms();
-        listing.rests_on = RestsOn::TwoIndexes;
         Ok(NextListing {
             listing,
+            owners: BTreeMap::new(),
             checkpoint,
         })
     }
 
-    /// The institution that has signed this answer of `ListLeaves` from the leaf `start` on.
-    pub fn institution(&self, known: &Known, start: f64, answer: &str) -> Result<String, JsError> {
-        let (header, answer) = (self.checkpoint.header(), Answer::read(answer)?);
-        let request = v1::ListLeavesRequest {
-            kinds: vec![EntryKind::NamedValue.into()],
-            signers: vec![self.listing.author.clone()],
+    /// The institution that has signed this response of `ListNames` from the leaf `start` on.
+    pub fn institution(
+        &self,
+        known: &Known,
+        start: f64,
+        response: &str,
+    ) -> Result<String, JsError> {
+        let header = self.checkpoint.header();
+        let response = Answer::read(response)?;
+        let request = v1::ListNamesRequest {
+            author: self.listing.author.clone(),
             start_leaf: start as u64,
             tree_size: header.tree_size,
-            ..Default::default()
         };
-        let (chain_id, root) = (&known.pinned.chain().id, self.checkpoint.log_root());
+        let chain_id = &known.pinned.chain().id;
+        let root = self.checkpoint.log_root();
         let members = known.pinned.epochs().set(header.epoch);
-        let member = members
-            .and_then(|members| index::verify(members, chain_id, root, &request, &answer.message));
-        let unsigned = || answer.unproven("no member has signed the answer of the index", false);
+        let member = members.and_then(|members| {
+            names::verify(members, chain_id, root, &request, &response.message)
+        });
+        let unsigned =
+            || response.unproven("no member has signed the response of the index", false);
         Ok(member.ok_or_else(unsigned)?.institution.clone())
     }
 
-    /// Notes the different institutions whose answers were united for one page of leaves.
+    /// Notes the different institutions whose responses were united for one page of names.
     #[wasm_bindgen(js_name = restsOn)]
     pub fn rests_on(&mut self, institutions: Vec<String>) {
         let listing = &mut self.listing;
-        if institutions.len() < 2 {
-            listing.rests_on = RestsOn::OneIndex;
-        }
+        listing.rests_on = (listing.rests_on).max(RestsOn::from_indexes(institutions.len()));
         listing.indexes.extend(institutions);
         listing.indexes.sort_unstable();
         listing.indexes.dedup();
     }
 
-    /// Verifies an answer of `BatchGetValues` with these further `bodies`, and adds its values. Returns for how many
-    /// names it is, or 0 if the node is behind.
-    pub fn add(
-        &mut self,
-        known: &Known,
-        name_hashes: Vec<String>,
-        answer: &str,
-        bodies: &str,
-    ) -> Result<usize, JsError> {
-        let names = name_hashes.iter().map(|name| id("a name's hash", name));
-        let names = names.collect::<Result<Vec<_>, _>>()?;
-        let mut answer = Answer::<v1::BatchGetValuesResponse>::read(answer)?;
-        let page = answer.message.page.get_or_insert_default();
-        let bodies = read_bodies(bodies)?;
-        own_values::add(page, &bodies);
-        let checkpoint = known
-            .pinned
-            .certify(&page.checkpoint.clone().unwrap_or_default());
-        let checkpoint =
-            checkpoint.map_err(|why| answer.unproven(&why, newer::of_certificate(&why)))?;
-        if checkpoint.header().tree_size < self.checkpoint.header().tree_size {
-            return Ok(0);
+    /// Takes the proven name of the author's approver.
+    #[wasm_bindgen(js_name = nameApprover)]
+    pub fn name_approver(&mut self, name: String) {
+        if let Some(approver) = &mut self.listing.approver {
+            approver.name = name;
         }
-        let versions =
-            verify::latest_values(known.pinned.chain(), &checkpoint, &names, &answer.message);
-        let versions = versions.map_err(|why| answer.unproven(&why, newer::of_proof(&why)))?;
-        // An own value that is still withheld was erased after its proof was made.
-        let mut found = versions.iter().flatten();
-        if !bodies.is_empty() && found.any(|it| it.content == verify::Content::Withheld) {
-            return Ok(0);
-        }
-        let (listing, count) = (&mut self.listing, versions.len());
-        listing.latest_as_of_ms = listing.latest_as_of_ms.min(checkpoint.latest_as_of_ms());
-        versions
-            .into_iter()
-            .flatten()
-            .for_each(|version| listing.add(version));
-        Ok(count)
     }
 
-    /// The listing, as JSON.
-    pub fn facts(&self) -> String {
-        cairn_json::kv::listing(&self.listing).to_string()
+    /// Takes the proven id of a key's author.
+    #[wasm_bindgen(js_name = addOwner)]
+    pub fn add_owner(&mut self, key: &str, author: &str) -> Result<(), JsError> {
+        let author = id("the author's id", author)?.to_bytes();
+        self.owners.insert(id("a key", key)?.to_bytes(), author);
+        Ok(())
+    }
+
+    /// Adds those versions that are the author's. An index may list the names of any author.
+    pub fn add(&mut self, latest: LatestValues) -> Result<(), JsError> {
+        let listing = &mut self.listing;
+        listing.latest_as_of_ms =
+            (listing.latest_as_of_ms).min(latest.checkpoint.latest_as_of_ms());
+        for version in latest.versions.into_iter().flatten() {
+            if listing.is_own(&version, &self.owners)? {
+                listing.add(version);
+            }
+        }
+        Ok(())
+    }
+
+    /// The listing without its values, as JSON.
+    pub fn summary(&self) -> String {
+        cairn_json::kv::listing_summary(&self.listing).to_string()
+    }
+
+    /// Removes the first `count` values, and returns them as JSON. All at once would need much more memory.
+    #[wasm_bindgen(js_name = takeValues)]
+    pub fn take_values(&mut self, count: usize) -> String {
+        let values = std::iter::from_fn(|| self.listing.values.pop_first()).take(count);
+        let values = values.map(|(name, latest)| cairn_json::kv::listed(&name, &latest));
+        Value::from_iter(values).to_string()
+    }
+}
+
+#[wasm_bindgen]
+impl LatestValues {
+    /// The different keys that have signed or approved the versions.
+    pub fn signers(&self) -> Vec<String> {
+        let versions = self.versions.iter().flatten();
+        let keys =
+            versions.flat_map(|version| version.approved_by.iter().chain([&version.signed_by]));
+        BTreeSet::from_iter(keys)
+            .into_iter()
+            .map(hex::encode)
+            .collect()
+    }
+}
+
+#[wasm_bindgen]
+impl LogPage {
+    /// A JSON array with the author's key and the name hashes of each entry that writes to a register.
+    #[wasm_bindgen(js_name = writtenNames)]
+    pub fn written_names(&self) -> String {
+        let entries = self.entries.iter().zip(&self.verified);
+        let written = entries.filter_map(|(listed, verified)| {
+            let writes = recorded::writes(&verified.envelope, &listed.entry.as_ref()?.body, &[])?;
+            let hashes = Vec::from_iter(writes.iter().map(|write| write.name_hash.to_string()));
+            (!hashes.is_empty()).then(|| json!([hex::encode(&verified.envelope.author), hashes]))
+        });
+        Value::from_iter(written).to_string()
     }
 }

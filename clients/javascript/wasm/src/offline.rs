@@ -1,7 +1,9 @@
 //! What needs no node: hashes, signed entries as files, and proofs.
 
 use cairn_json::{proof, write};
+use cairn_ledger::apps::kv;
 use cairn_ledger::apps::lottery::check::Opening;
+use cairn_ledger::data::transaction;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::verify::facts::ReadingTime;
 use cairn_ledger::{entry, hash};
@@ -89,6 +91,13 @@ pub fn approve(file: &str, chain_id: &str, secret: &[u8]) -> Result<String, JsEr
         return Err(JsError::new(
             "the draft's body is not the one that was signed",
         ));
+    }
+    let has_values = transaction::check(&envelope, &entry.body, &entry.values);
+    has_values.map_err(|why| JsError::new(&format!("the draft is damaged: {why}")))?;
+    if envelope.kind() == v1::EntryKind::Transaction {
+        kv::check_values(&entry.body, &entry.values).map_err(|rejection| {
+            JsError::new(&format!("the draft is invalid: {}", rejection.detail))
+        })?;
     }
     let key = key(secret)?;
     let signature = entry::sign(&key, &pinned, SignaturePurpose::Approval, &entry.envelope);

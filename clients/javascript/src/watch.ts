@@ -1,0 +1,199 @@
+// Follows an author's register. The WebAssembly part says what to fetch next, and turns the responses into changes.
+
+import { authorOf, authorRecord, type Connection, proveAll, searchIndexes } from "./connection.js";
+import type { Fields, Key } from "./entry.js";
+import { CairnError, checked, InvalidProof, Unknown, Usage } from "./errors.js";
+import { id, wellFormed } from "./given.js";
+import { certified, entriesAt, page } from "./log.js";
+import { type Judge, sleep } from "./nodes.js";
+import { ownBodies, type Reading } from "./own.js";
+import { Watcher } from "./program.js";
+import { withBytes } from "./proof.js";
+import { behind, CHECKPOINT } from "./recent.js";
+
+/** The least time between two rounds. Members certify no more often under load. */
+const POLL_MS = 250;
+
+export type WatchOptions = Reading & {
+  /** Only names that begin with this. Withheld and erased versions show no name, so they are always delivered. */
+  prefix?: string;
+  /** Resumes after the change with this cursor. Without one, the watch begins with the author's first write. */
+  cursor?: string | null;
+};
+
+/** A version that was written or erased. Its name hash and its leaf identify it. */
+export type ChangedVersion = {
+  name_hash: string;
+  /** Null unless the state is "present". */
+  name: string | null;
+  /** Null for a restricted "named-value" whose body is missing. */
+  version: number | null;
+  state: "present" | "withheld" | "erased";
+  value: Uint8Array | null;
+  /** The value, if it is UTF-8. */
+  text: string | null;
+  is_public: boolean;
+  /** The entry that wrote the version. */
+  entry_id: string;
+  leaf_index: number;
+  /** Of its write in the transaction, from 0. Null: the entry is a "named-value". */
+  position: number | null;
+  erased_at_leaf: number | null;
+};
+
+/** One verified change of a register. Apply it as a whole, and store its cursor with it. */
+export type Change = {
+  /** "current": every change up to `latest_as_of_ms` is delivered. */
+  event: "write" | "erasure" | "key-change" | "revocation" | "current";
+  /** The author's id. */
+  author: string;
+  /** The versions that one entry has written or erased. An erased version need not be the latest one of its name. */
+  versions: ChangedVersion[];
+  /** The entry that made the change. Null for "current". */
+  leaf_index: number | null;
+  entry_id: string | null;
+  /** For a write: the author's key, and that of its approver if it has one. */
+  signed_by: string | null;
+  approved_by: string | null;
+  latest_as_of_ms: number | null;
+  /** Resumes the watch after this change. */
+  cursor: string;
+  /** The weakest evidence, since the watch began, that no change is missing. */
+  rests_on: "two-indexes" | "one-index" | "log";
+  /** The institutions whose indexes were used. */
+  indexes: string[];
+};
+
+/** What the WebAssembly part wants next. Without a key, a round begins. */
+type Step = { change?: Fields; searches?: Fields[]; leaves?: number[]; keys?: [string, string][]; ownValues?: [number, number][] };
+
+/** @internal */
+export async function* watch(connection: Connection, given: string, options: WatchOptions): AsyncGenerator<Change> {
+  const { prefix = "", cursor, ownKey, allowRevoked, ...others } = options;
+  const [unknown] = Object.keys(others);
+  if (unknown !== undefined) throw new Usage(`${unknown} is unknown: the options are prefix, cursor, ownKey and allowRevoked`);
+  const author = await authorOf(connection, id("the author's id", given));
+  const record = await authorRecord(connection, author, allowRevoked);
+  const resumed = cursor === undefined || cursor === null ? undefined : wellFormed("the cursor", cursor);
+  const watcher = checked(Usage, () => new Watcher(connection.known, author, record.file, wellFormed("the prefix", prefix), resumed, Boolean(ownKey)));
+  const transport = new Transport(connection, watcher, ownKey);
+  try {
+    for (;;) {
+      const change = await transport.next();
+      yield change;
+      // A later change of the key may have ended the revocation.
+      if (change.event === "revocation") await authorRecord(connection, author, allowRevoked);
+    }
+  } finally {
+    watcher.free();
+  }
+}
+
+/** Fetches what a watcher asks for. */
+class Transport {
+  #nextRoundAt = 0;
+  /** The size of the log in the present round. */
+  #treeSize = 0;
+
+  constructor(
+    private readonly connection: Connection,
+    private readonly watcher: Watcher,
+    private readonly ownKey: Key | undefined,
+  ) {}
+
+  async next(): Promise<Change> {
+    const { nodes } = this.connection;
+    /** When to give up, since the first failure of this round. */
+    let until: number | undefined;
+    for (let isInterrupted = false; ; ) {
+      let step: Step;
+      try {
+        step = JSON.parse(checked(InvalidProof, () => this.watcher.step()));
+      } catch (error) {
+        // Only now does it show that an earlier response was incomplete.
+        until ??= nodes.deadline();
+        if (!(error instanceof CairnError) || Date.now() >= until) throw error;
+        this.watcher.interrupt();
+        nodes.moveOn();
+        isInterrupted = true;
+        continue;
+      }
+      if (step.change) return { ...step.change, versions: step.change["versions"].map(withBytes) } as Change;
+      if (Object.keys(step).length === 0) {
+        if (!isInterrupted) until = undefined;
+        isInterrupted = false;
+      }
+      await this.#fetch(step);
+    }
+  }
+
+  async #fetch({ searches, leaves, keys, ownValues }: Step): Promise<void> {
+    const { connection, watcher } = this;
+    const { known, nodes } = connection;
+    if (searches) {
+      await this.#search(searches);
+    } else if (leaves) {
+      const entries = await entriesAt(nodes, known, leaves);
+      checked(InvalidProof, () => watcher.addEntries(entries));
+    } else if (keys) {
+      await proveAll(connection, keys, this.#treeSize, (file, at) => watcher.addProof(known, at, file));
+    } else if (ownValues) {
+      await this.#readOwn(ownValues);
+    } else {
+      await this.#beginRound();
+    }
+  }
+
+  async #beginRound(): Promise<void> {
+    const { known, nodes, recent } = this.connection;
+    await sleep(Math.min(POLL_MS, this.#nextRoundAt - Date.now()));
+    const judge = certified(known);
+    const until = nodes.deadline();
+    for (;;) {
+      // A stale node would look like an idle register.
+      const { answer, treeSize } = recent.current(await recent.newest(CHECKPOINT, judge, until));
+      const begin = (consistency: string) => checked(InvalidProof, () => this.watcher.beginRound(known, answer, consistency));
+      const query = checked(InvalidProof, () => this.watcher.consistencyQuery(known, answer));
+      try {
+        if (query) await nodes.ask({ path: `/api/v1/consistency?${query}` }, begin, until);
+        else begin("{}");
+      } catch (error) {
+        if (!(error instanceof Unknown) || Date.now() >= until) throw error;
+        nodes.moveOn();
+        await sleep(POLL_MS);
+        continue;
+      }
+      this.#treeSize = treeSize;
+      this.#nextRoundAt = Date.now() + POLL_MS;
+      return;
+    }
+  }
+
+  async #search(searches: Fields[]): Promise<void> {
+    const { connection, watcher } = this;
+    const { known, nodes } = connection;
+    const search = (request: Fields, at: number) =>
+      searchIndexes(nodes, { path: "/api/v1/leaves", body: JSON.stringify(request) }, (response) => watcher.institution(known, at, response));
+    const found = await Promise.all(searches.map(search));
+    if (found.every((responses) => responses.size > 0)) {
+      const leaves = found.flatMap((responses) => [...responses.values()].map((response) => response["leaf_indexes"]));
+      const institutions = found.map((responses) => [...responses.keys()]);
+      checked(InvalidProof, () => watcher.addLeaves(JSON.stringify(leaves), JSON.stringify(institutions)));
+      return;
+    }
+    const entries = await page(nodes, known, searches[0]?.["start_leaf"], true);
+    if (entries) checked(InvalidProof, () => watcher.addEntries(entries));
+  }
+
+  #readOwn(locations: [number, number][]): Promise<void> {
+    const { known, nodes } = this.connection;
+    const versions = locations.map(([leaf_index, position]) => ({ leaf_index, position }));
+    const judge: Judge<void> = async (answer, more) => {
+      // A node that is behind would refuse the request, because it does not know these leaves.
+      if ((await certified(known)(answer, more)).treeSize < this.#treeSize) throw behind();
+      const bodies = await ownBodies(known, this.ownKey, versions, more);
+      checked(InvalidProof, () => this.watcher.addOwnValues(bodies));
+    };
+    return nodes.ask(CHECKPOINT, judge, nodes.deadline());
+  }
+}
