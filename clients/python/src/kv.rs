@@ -1,10 +1,9 @@
 //! Values under names: putting, proving and listing them.
 
-use std::time::Duration;
-
-use cairn_client::kv::{self, Call, ListOptions, Put, PutOptions, ReadOptions, Write};
+use cairn_client::kv::{self, Call, ListOptions, Put, PutOptions, ReadOptions, Row, Write};
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::verify;
 use pyo3::prelude::*;
@@ -12,10 +11,12 @@ use pyo3::types::PyTuple;
 
 use crate::key::Key;
 use crate::offline::id;
-use crate::runtime::{log_warning, raised, wait};
+use crate::runtime::{UNLIMITED, log_warning, raised, wait};
 
-/// The fields of `Written` in `ledger.py`.
-pub type Written = (u64, String, u64, bool, bool, bool);
+/// The fields of `Written` in `register.py`.
+pub type Written = (u64, String, u64, bool, bool, bool, Option<u16>);
+/// A name, its value, whether that is public, and the version that it expects.
+pub type Value = (String, Vec<u8>, bool, Option<u64>);
 
 /// Passes warnings to the logger.
 struct Warnings;
@@ -28,57 +29,38 @@ impl Progress for Warnings {
     }
 }
 
+/// Puts the values, in one transaction if `is_atomic`.
 pub fn put(
     py: Python<'_>,
     session: &Session,
-    values: Vec<(String, Vec<u8>, Option<u64>)>,
-    is_public: bool,
+    values: Vec<Value>,
+    is_atomic: bool,
     options: PutOptions,
     author: &Key,
 ) -> PyResult<Vec<Written>> {
-    let write = |(name, value, if_version): (String, Vec<u8>, Option<u64>)| {
-        Write::from(Put {
-            name,
-            value: value.into(),
-            is_public,
-            if_version,
-        })
-    };
-    let writes = Vec::from_iter(values.into_iter().map(write));
+    let writes = writes(values);
     // A long list has the timeout once for each thousand values.
     let timeout = (session.timeout()).saturating_mul(1 + (writes.len() / 1_000) as u32);
     let work = async {
         let mut call = Call::begin(session, &writes, &author.0, &()).await?;
         call.options = options;
-        call.run().await
+        if is_atomic {
+            call.transact().await
+        } else {
+            call.run().await
+        }
     };
     let rows = wait(py, timeout, work)?;
-    if let Err(failure) = kv::check_rows(&writes, &rows) {
-        let refused = writes.iter().zip(&rows);
-        let refused =
-            refused.filter(|(_, row)| row.decision.outcome.refusal() == failure.refused_for());
-        let names = Vec::from_iter(refused.map(|(write, _)| &write.put.name));
-        let error = raised(py, &failure);
-        error.value(py).setattr("names", PyTuple::new(py, names)?)?;
-        return Err(error);
-    }
+    check_rows(py, &writes, &rows)?;
     let fields = |written: kv::Written| {
-        let kv::Written {
-            version,
-            entry_id,
-            leaf_index,
-            is_new,
-            is_replaced,
-            is_erased,
-            ..
-        } = written;
         (
-            version,
-            entry_id.to_string(),
-            leaf_index,
-            is_new,
-            is_replaced,
-            is_erased,
+            written.version,
+            written.entry_id.to_string(),
+            written.leaf_index,
+            written.is_new,
+            written.is_replaced,
+            written.is_erased,
+            written.position,
         )
     };
     Ok(rows
@@ -86,6 +68,62 @@ pub fn put(
         .filter_map(|row| row.written)
         .map(fields)
         .collect())
+}
+
+/// The canonical bytes of the signed transaction. `None`: every name has its value already.
+pub fn draft(
+    py: Python<'_>,
+    session: &Session,
+    values: Vec<Value>,
+    options: PutOptions,
+    author: &Key,
+) -> PyResult<Option<Vec<u8>>> {
+    let writes = writes(values);
+    let work = async {
+        let mut call = Call::begin(session, &writes, &author.0, &()).await?;
+        call.options = options;
+        call.is_atomic = true;
+        let rows = call.plan().await?;
+        Ok((call, rows))
+    };
+    let (call, rows) = wait(py, session.timeout(), work)?;
+    check_rows(py, &writes, &rows)?;
+    let mut drafts = call.drafts(&rows).map_err(|failure| raised(py, &failure))?;
+    Ok(drafts.pop().map(|entry| canonical::encode(&entry).to_vec()))
+}
+
+/// The options for whether confusable names and unerasable values are allowed.
+pub fn options((allow_confusable, allow_unerasable): (bool, bool)) -> PutOptions {
+    let mut options = PutOptions::default();
+    options.allow_confusable = allow_confusable;
+    options.allow_unerasable = allow_unerasable;
+    options
+}
+
+fn writes(values: Vec<Value>) -> Vec<Write> {
+    let write = |(name, value, is_public, if_version): Value| {
+        Write::from(Put {
+            name,
+            value: value.into(),
+            is_public,
+            if_version,
+        })
+    };
+    values.into_iter().map(write).collect()
+}
+
+/// Raises the error of the refused rows, with their `names`.
+fn check_rows(py: Python<'_>, writes: &[Write], rows: &[Row]) -> PyResult<()> {
+    let Err(failure) = kv::check_rows(writes, rows) else {
+        return Ok(());
+    };
+    let refused = writes.iter().zip(rows);
+    let refused =
+        refused.filter(|(_, row)| row.decision.outcome.refusal() == failure.refused_for());
+    let names = Vec::from_iter(refused.map(|(write, _)| &write.put.name));
+    let error = raised(py, &failure);
+    error.value(py).setattr("names", PyTuple::new(py, names)?)?;
+    Err(error)
 }
 
 pub fn prove(
@@ -117,13 +155,33 @@ pub fn list(
     prefix: &str,
     own_key: Option<&Key>,
     allow_revoked: bool,
-) -> PyResult<String> {
+) -> PyResult<Listing> {
     let (author, mut options) = (id(py, "the author's id", author)?, ListOptions::default());
     options.prefix = prefix;
     options.allow_revoked = allow_revoked;
     options.own_key = own_key.map(|key| &key.0 as &dyn Signer);
-    // The length of the register is not known, and each of its calls has the timeout.
-    let limit = Duration::from_secs(86_400);
-    let listing = wait(py, limit, kv::list(session, &author, options, &Warnings))?;
-    Ok(cairn_json::kv::listing(&listing).to_string())
+    let listing = wait(
+        py,
+        UNLIMITED,
+        kv::list(session, &author, options, &Warnings),
+    )?;
+    Ok(Listing(listing))
+}
+
+/// An author's present values.
+#[pyclass(module = "cairn._cairn")]
+pub struct Listing(kv::Listing);
+
+#[pymethods]
+impl Listing {
+    /// The listing without its values, as JSON.
+    fn summary(&self) -> String {
+        cairn_json::kv::listing_summary(&self.0).to_string()
+    }
+
+    /// Removes the first value, and returns it as JSON. All at once would need much more memory.
+    fn take_value(&mut self) -> Option<String> {
+        let (name, latest) = self.0.values.pop_first()?;
+        Some(cairn_json::kv::listed(&name, &latest).to_string())
+    }
 }

@@ -6,11 +6,10 @@ use std::time::Duration;
 use cairn_client::failed_nodes::FailedNodes;
 use cairn_client::failure::Failure;
 use cairn_client::ids::EntryKey;
-use cairn_client::kv::PutOptions;
 use cairn_client::settings::{Settings, Tls};
 use cairn_client::submit::entry_id;
-use cairn_client::{drafts, entries, keyed, proofs, session, single, trust};
-use cairn_json::{pass, proof, write};
+use cairn_client::{drafts, keyed, proofs, session, single, trust};
+use cairn_json::{pass, write};
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::verify;
@@ -19,6 +18,7 @@ use cairn_proto::v1;
 use prost::Message as _;
 use pyo3::prelude::*;
 
+use crate::follow::{PageReader, Watch};
 use crate::key::Key;
 use crate::kv;
 use crate::offline::{decoded, dictionary, id};
@@ -221,19 +221,46 @@ impl Session {
         self.wait(py, work).map(proof_pair)
     }
 
-    /// Puts values, each with its name and the version that it expects. `allowed` is whether confusable names and
-    /// unerasable values are.
+    /// Puts values. `allowed` is whether confusable names and unerasable values are.
     fn put(
         &self,
         py: Python<'_>,
-        values: Vec<(String, Vec<u8>, Option<u64>)>,
-        is_public: bool,
+        values: Vec<kv::Value>,
+        is_atomic: bool,
         allowed: (bool, bool),
         author: &Key,
     ) -> PyResult<Vec<kv::Written>> {
-        let mut options = PutOptions::default();
-        (options.allow_confusable, options.allow_unerasable) = allowed;
-        kv::put(py, &self.session, values, is_public, options, author)
+        kv::put(
+            py,
+            &self.session,
+            values,
+            is_atomic,
+            kv::options(allowed),
+            author,
+        )
+    }
+
+    /// Signs a transaction without submitting it.
+    fn draft_transaction(
+        &self,
+        py: Python<'_>,
+        values: Vec<kv::Value>,
+        allowed: (bool, bool),
+        author: &Key,
+    ) -> PyResult<Option<Vec<u8>>> {
+        kv::draft(py, &self.session, values, kv::options(allowed), author)
+    }
+
+    /// Opens a watch of an author's register. `scope` is the prefix and the cursor.
+    fn watch(
+        &self,
+        py: Python<'_>,
+        author: &str,
+        scope: (String, Option<String>),
+        own_key: Option<&Key>,
+        allow_revoked: bool,
+    ) -> PyResult<Watch> {
+        Watch::open(py, &self.session, author, scope, own_key, allow_revoked)
     }
 
     /// The verified proof of the latest version under a name, or of all.
@@ -257,7 +284,7 @@ impl Session {
         )
     }
 
-    /// An author's present values, as JSON.
+    /// An author's present values.
     fn list_values(
         &self,
         py: Python<'_>,
@@ -265,7 +292,7 @@ impl Session {
         prefix: &str,
         own_key: Option<&Key>,
         allow_revoked: bool,
-    ) -> PyResult<String> {
+    ) -> PyResult<kv::Listing> {
         kv::list(py, &self.session, author, prefix, own_key, allow_revoked)
     }
 
@@ -298,16 +325,11 @@ impl Session {
     fn entries(
         &self,
         py: Python<'_>,
+        mut reader: PyRefMut<'_, PageReader>,
         start_leaf: u64,
         size: u32,
         with_bodies: bool,
     ) -> PyResult<(Vec<String>, u64)> {
-        let page = self.wait(
-            py,
-            entries::page(&self.session, start_leaf, size, with_bodies),
-        )?;
-        let json = page.entries.iter().zip(&page.verified);
-        let json = json.map(|(entry, verified)| proof::listed(entry, verified).to_string());
-        Ok((json.collect(), page.next_leaf))
+        reader.page(py, &self.session, start_leaf, size, with_bodies)
     }
 }

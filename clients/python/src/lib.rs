@@ -3,11 +3,13 @@
 //! It passes calls on to `cairn-client` and `cairn-json`. Results are JSON text or bytes; the types that
 //! people use are in `clients/python/python/cairn`.
 //!
-//! - What Python calls: `ledger` (a session with nodes), `kv` (its registers), `offline` (what needs no node), `passes`, `key`.
+//! - What Python calls: `ledger` (a session with nodes), `kv` (its registers), `follow` (readers of the log and of a
+//!   register), `offline` (what needs no node), `passes`, `key`.
 //! - Below them: `runtime` runs asynchronous calls, and turns failures into exceptions.
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
+mod follow;
 mod key;
 mod kv;
 mod ledger;
@@ -21,12 +23,16 @@ use pyo3::prelude::*;
 #[pymodule]
 mod _cairn {
     #[pymodule_export]
+    use crate::follow::{PageReader, Watch};
+    #[pymodule_export]
     use crate::key::Key;
+    #[pymodule_export]
+    use crate::kv::Listing;
     #[pymodule_export]
     use crate::ledger::Session;
     #[pymodule_export]
     use crate::offline::{
-        approve, hash_bytes, hash_file, read_entry, show_entry, verify, write_draft, write_file,
+        approve, hash_bytes, hash_file, read_entry, save_draft, show_entry, verify, write_file,
     };
     #[pymodule_export]
     use crate::passes::{Gate, make_pass};

@@ -6,6 +6,7 @@ use cairn_client::drafts;
 use cairn_client::file::{self, own_file};
 use cairn_client::ids::parse_hash;
 use cairn_json::{proof, write};
+use cairn_ledger::apps::kv::recorded;
 use cairn_ledger::apps::lottery::check::Opening;
 use cairn_ledger::data::admission;
 use cairn_ledger::encoding::canonical;
@@ -109,10 +110,15 @@ pub fn read_entry(py: Python<'_>, draft: &[u8]) -> PyResult<Vec<u8>> {
     Ok(canonical::encode(&entry).to_vec())
 }
 
-/// The draft file of an entry.
+/// Writes the draft file of an entry. Only its owner can read one with restricted values.
 #[pyfunction]
-pub fn write_draft(py: Python<'_>, entry: &[u8]) -> PyResult<Vec<u8>> {
-    Ok(entry::write_draft(&decoded(py, entry)?).to_vec())
+pub fn save_draft(py: Python<'_>, path: PathBuf, entry: &[u8]) -> PyResult<()> {
+    let entry = decoded(py, entry)?;
+    let envelope: v1::Envelope = canonical::decode(&entry.envelope).unwrap_or_default();
+    if recorded::is_register_write(envelope.kind()) {
+        return drafts::write(&path, &entry).map_err(|failure| raised(py, &failure));
+    }
+    write_file(path, &entry::write_draft(&entry))
 }
 
 /// Writes a file, unless that would replace one that cannot be created again.

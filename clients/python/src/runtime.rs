@@ -18,6 +18,8 @@ const APPROVAL_MISSING: &str = "APPROVAL_MISSING";
 /// How often a waiting call looks for signals, such as Ctrl-C.
 const SIGNAL_POLL_INTERVAL: Duration = Duration::from_millis(100);
 
+/// The limit for work of unknown length. Each of its calls to a node has the timeout.
+pub const UNLIMITED: Duration = Duration::from_secs(86_400);
 /// How much longer than its limit a call may take.
 const GRACE: Duration = Duration::from_millis(200);
 

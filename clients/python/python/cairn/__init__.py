@@ -8,15 +8,18 @@ from pkgutil import extend_path
 
 from ._cairn import Key
 from .errors import CairnError, InvalidProof, NotFound, Refused, Unknown, Usage
-from .ledger import Entry, Ledger, Status, Written, connect
+from .ledger import Entry, Ledger, Status, connect
 from .passes import Gate, Pass, Verdict, make_pass
 from .proof import Listing, NamedValue, Proof, Version, hash_document, verify
+from .register import Change, ChangedVersion, Write, Written
 
 # Code that protoc generates from the .proto files is the package cairn.v1, in another folder.
 __path__ = extend_path(__path__, __name__)
 
 __all__ = [
     "CairnError",
+    "Change",
+    "ChangedVersion",
     "Entry",
     "Gate",
     "InvalidProof",
@@ -33,6 +36,7 @@ __all__ = [
     "Usage",
     "Verdict",
     "Version",
+    "Write",
     "Written",
     "connect",
     "hash_document",

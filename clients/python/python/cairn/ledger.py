@@ -11,10 +11,11 @@ from pathlib import Path
 from typing import Any, Literal
 
 from . import _cairn
-from ._cairn import Key, Session
+from ._cairn import Key, PageReader, Session
 from ._given import File, content_of, json_of, not_negative, value_of
 from .errors import Usage
 from .proof import Listing, NamedValue, Proof, listing_of
+from .register import Change, Write, Written, change_of
 
 #: How many entries are read at once.
 PAGE = 500
@@ -36,22 +37,6 @@ class Status:
     detail: str
     #: Whether this call of `record` or `submit` recorded the entry. False: an earlier one did.
     is_new: bool = field(default=False, compare=False)
-
-
-@dataclass(frozen=True)
-class Written:
-    """A certified version under a name."""
-
-    #: From 1.
-    version: int
-    entry_id: str
-    leaf_index: int
-    #: Whether this call recorded it. False: another call had put the same value.
-    is_new: bool
-    #: Always false, because a put whose version has been replaced fails with "VERSION_CONFLICT".
-    is_replaced: bool = False
-    #: Whether it is erased, so that nothing was put. Only `if_version` puts the value again.
-    is_erased: bool = False
 
 
 def _status(text: str) -> Status:
@@ -79,6 +64,21 @@ def _id(what: str, digits: str) -> bytes:
     return content
 
 
+def _values(writes: Sequence[Write], public: bool | None) -> list[tuple[str, bytes, bool, int | None]]:
+    if not isinstance(writes, Sequence) or not writes or not all(isinstance(write, Write) for write in writes):
+        raise Usage("the writes must be a list with at least one cairn.Write")
+    values = []
+    for write in writes:
+        is_public = public if write.public is None else write.public
+        if not isinstance(is_public, bool):
+            raise Usage(f"say who may read {write.name!r}: public must be True or False, in the write or in the call")
+        if not isinstance(write.name, str):
+            raise Usage("each name must be a text")
+        expected = None if write.if_version is None else not_negative("if_version", write.if_version)
+        values.append((write.name, value_of(write.name, write.value), is_public, expected))
+    return values
+
+
 class Entry:
     """A signed entry that is not recorded yet. Others may have to approve it first."""
 
@@ -94,8 +94,8 @@ class Entry:
         return Entry(_cairn.read_entry(Path(path).read_bytes()))
 
     def save(self, path: File) -> None:
-        """Writes a draft file, which others can read and approve."""
-        _cairn.write_file(path, _cairn.write_draft(self.content))
+        """Writes a draft file, which others can approve. If it has restricted values, only its owner can read it."""
+        _cairn.save_draft(path, self.content)
 
     def approve(self, key: Key, chain_id: str) -> Entry:
         """The entry with one more approval. Read `fields` before you sign what somebody else wrote."""
@@ -106,6 +106,7 @@ class Entry:
         """What the entry says: its envelope, its body and its signatures.
 
         `public_fields` names the fields of the body that everybody can read once the entry is recorded.
+        `writes` has the names and values of a transaction.
         """
         fields: dict[str, Any] = json.loads(_cairn.show_entry(self.content))
         return fields
@@ -258,9 +259,44 @@ class Ledger:
         expected = {name: not_negative("if_version", version) for name, version in (if_versions or {}).items()}
         if expected.keys() - values.keys():
             raise Usage("if_versions has a name that is not among the values")
-        puts = [(name, value_of(name, value), expected.get(name)) for name, value in values.items()]
-        results = self._session.put(puts, public, (allow_confusable, allow_unerasable), key)
+        puts = [(name, value_of(name, value), public, expected.get(name)) for name, value in values.items()]
+        results = self._session.put(puts, False, (allow_confusable, allow_unerasable), key)
         return {name: Written(*written) for name, written in zip(values, results)}
+
+    def transaction(
+        self,
+        writes: Sequence[Write],
+        key: Key,
+        *,
+        public: bool | None = None,
+        allow_confusable: bool = False,
+        allow_unerasable: bool = False,
+    ) -> dict[str, Written]:
+        """Writes up to 1,000 names in one entry, or none of them. The ledger needs edition 10.
+
+        `public` applies to the writes that do not have their own. If the register has all values already, nothing is
+        recorded, so it is safe to repeat a call after `Unknown`.
+
+        Raises `Refused` like `put`. After "VERSION_CONFLICT", the error has all `names` that caused the conflict.
+        """
+        results = self._session.put(_values(writes, public), True, (allow_confusable, allow_unerasable), key)
+        return {write.name: Written(*written) for write, written in zip(writes, results)}
+
+    def draft_transaction(
+        self,
+        writes: Sequence[Write],
+        key: Key,
+        *,
+        public: bool | None = None,
+        allow_confusable: bool = False,
+        allow_unerasable: bool = False,
+    ) -> Entry | None:
+        """Signs the entry of `transaction` without submitting it, for an author that has an approver.
+
+        The approver calls `approve`, and then anybody can `submit` the entry. None: the register has all values already.
+        """
+        content = self._session.draft_transaction(_values(writes, public), (allow_confusable, allow_unerasable), key)
+        return None if content is None else Entry(content)
 
     def get(self, author: str, name: str, *, own_key: Key | None = None, allow_revoked: bool = False) -> NamedValue:
         """Proves the latest version under a name, or that there is none. `author` is an author's id, or one of its keys.
@@ -276,7 +312,26 @@ class Ledger:
 
     def list_values(self, author: str, prefix: str = "", *, own_key: Key | None = None, allow_revoked: bool = False) -> Listing:
         """Lists the latest values of an author whose names begin with `prefix`. `rests_on` says why no name is missing."""
-        return listing_of(json.loads(self._session.list_values(author, prefix, own_key, allow_revoked)))
+        return listing_of(self._session.list_values(author, prefix, own_key, allow_revoked))
+
+    def watch(
+        self,
+        author: str,
+        prefix: str = "",
+        *,
+        cursor: str | None = None,
+        own_key: Key | None = None,
+        allow_revoked: bool = False,
+    ) -> Iterator[Change]:
+        """Each verified change of an author's register, in the order of the log, for ever. A transaction is one change.
+
+        It begins with the author's first write, or after the change with this `cursor`. Withheld and erased versions
+        show no name, so they are delivered whatever the `prefix`.
+
+        Raises `Unknown` if no node has a recent certificate. Then watch again with the last cursor that you stored.
+        """
+        watch = self._session.watch(author, (prefix, cursor), own_key, allow_revoked)
+        return (change_of(json.loads(change)) for change in iter(watch.next_change, None))
 
     def _named(self, author: str, name: str, is_history: bool, own_key: Key | None, allow_revoked: bool) -> NamedValue:
         proof = _proof(self._session.prove_name(author, name, is_history, own_key, allow_revoked))
@@ -325,13 +380,19 @@ class Ledger:
         """All verified entries from a leaf on, up to the newest.
 
         Their keys are those of a receipt. `height` and `timestamp_ms`, the number and the time of the entry's block, are
-        added as the node says them, without proof. Without `bodies`, less is transferred.
+        added as the node says them, without proof. `author_id` is proven. So is "erased" in `body_state`, and in the
+        `state` of each of the `writes` to a register.
+
+        Without `bodies`, less is transferred, and the `writes` of a transaction are None.
 
         If no node has a recent certificate, there may be more: then `Unknown` is raised after the last entry.
         """
+        return self._entries(PageReader(), start_leaf, bodies)
+
+    def _entries(self, reader: PageReader, start_leaf: int, bodies: bool) -> Iterator[dict[str, Any]]:
         start_leaf = not_negative("the leaf", start_leaf)
         while True:
-            page, next_leaf = self._session.entries(start_leaf, PAGE, bodies)
+            page, next_leaf = self._session.entries(reader, start_leaf, PAGE, bodies)
             yield from map(json.loads, page)
             if next_leaf == start_leaf:
                 return
@@ -342,8 +403,9 @@ class Ledger:
 
         To continue later, store `leaf_index` of the last entry, and begin with the leaf after it.
         """
+        reader = PageReader()
         while True:
-            for entry in self.entries(start_leaf, bodies=bodies):
+            for entry in self._entries(reader, start_leaf, bodies):
                 start_leaf = entry["leaf_index"] + 1
                 yield entry
             time.sleep(pause)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import sys
 from collections.abc import Iterator
 from dataclasses import dataclass, fields
 from typing import Any, Literal
@@ -68,12 +69,16 @@ class Version:
     #: The value, if it is UTF-8.
     text: str | None
     is_public: bool
-    #: The hash of the entry's body.
+    #: The hash of the name, the version and the value.
     commitment: str
     entry_id: str
     leaf_index: int
     #: Of the entry's block, in milliseconds since 1970.
     timestamp_ms: int
+    #: Of its write in the transaction, from 0. None: the entry is a "named-value".
+    position: int | None = None
+    #: The key with which the author's approver co-signed it. None: the author has no approver.
+    approved_by: str | None = None
 
 
 class NamedValue(Proof):
@@ -96,6 +101,18 @@ class NamedValue(Proof):
         """Whether the author's key is revoked. If it was stolen, the thief may have put the value."""
         revoked: bool = self.facts["author_revoked"]
         return revoked
+
+    @property
+    def approver(self) -> str | None:
+        """The id of the author that had to co-sign every version, and has. None: the author has no approver."""
+        approver: str | None = self.facts["approver"]
+        return approver
+
+    @property
+    def approver_name(self) -> str | None:
+        """That approver's name."""
+        name: str | None = self.facts["approver_name"]
+        return name
 
     @property
     def value(self) -> bytes | None:
@@ -121,6 +138,8 @@ class NamedValue(Proof):
 
 def _version(facts: dict[str, Any]) -> Version:
     known = {field.name: facts[field.name] for field in fields(Version)}
+    # The versions of one transaction share its id, which saves memory in a long listing.
+    known["entry_id"] = sys.intern(facts["entry_id"])
     return Version(**{**known, "value": facts["value"] and bytes.fromhex(facts["value"])})
 
 
@@ -148,11 +167,16 @@ class Listing:
     completeness: str
     #: Until when all of this was the latest state, in milliseconds since 1970.
     latest_as_of_ms: int
+    #: The id and the name of the author that had to co-sign every value. None: the author has no approver.
+    approver: str | None = None
+    approver_name: str | None = None
 
 
-def listing_of(facts: dict[str, Any]) -> Listing:
-    """The listing with these facts."""
-    return Listing(**{**facts, "values": {one["name"]: _version(one) for one in facts["values"]}})
+def listing_of(listing: _cairn.Listing) -> Listing:
+    """Moves the values out of the native listing."""
+    facts = json.loads(listing.summary())
+    facts["values"] = {value["name"]: _version(value) for value in map(json.loads, iter(listing.take_value, None))}
+    return Listing(**{field.name: facts[field.name] for field in fields(Listing)})
 
 
 def verify(
