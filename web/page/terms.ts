@@ -124,6 +124,7 @@ export const caveat = {
   "replacements": ["选定的房源没有被更换过：较早开设的摇号，证明里只有最后一套", "that no chosen flat was replaced: proofs of older lotteries show only the last one"],
   "roster": ["名单上的人都有资格，并且没有人被漏登", "that the list contains the right people"],
   "row-owner": ["这个编号属于谁", "whose number it is"],
+  "transaction-values": ["这个事务的名称和内容：一个名称的证明里才有", "the names and values of this transaction: the proof of a name shows them"],
   "truth": ["记录的内容属实：只能证明它们是这样记录的", "that recorded statements are true, only that they were recorded in this form"],
   "value": ["不公开或已清除的内容", "the values that are withheld or erased"],
 } as const;
@@ -223,6 +224,7 @@ export const question = {
   "renunciation": ["书面放弃是否出自中签者本人：这由两家单位记录", "whether the winner wrote the renunciation: two institutions recorded it"],
   "replacements": ["选定的房源是否被更换过：较早开设的摇号，证明里只有最后一套", "whether a chosen flat was replaced: proofs of older lotteries show only the last one"],
   "roster": ["名单上的人是否都有资格，是否有人被漏登", "whether the list contains the right people"],
+  "transaction-values": ["这个事务的名称和内容是什么：它的回执里只有它们的指纹", "what the names and values of this transaction are: its receipt has only their hashes"],
   "truth": ["记录的内容是否属实", "whether what was recorded is true"],
   "value": ["不公开或已清除的内容是什么", "what the withheld or erased values are"],
 } as const;

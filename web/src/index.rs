@@ -1,5 +1,6 @@
 //! Searches in the members' indexes. No root covers an index, so each answer counts only as its signer's word.
 
+use cairn_ledger::apps::kv::recorded;
 use cairn_ledger::engine::index::{self, PAGE};
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, EntryKind};
@@ -44,15 +45,17 @@ impl Search {
             .ok_or_else(|| Rejected::new("no checkpoint is known"))?;
         // Their numbers have gaps. The table of kinds would bring all rules into the page.
         let kinds = (1..=i32::from(u8::MAX)).filter_map(|number| EntryKind::try_from(number).ok());
+        let mut kinds = Vec::from_iter(kinds.filter(|known| kind_key(*known) == kind));
+        // Transactions write values under names, too.
+        if kinds == [EntryKind::NamedValue] {
+            kinds = recorded::kinds_in(newest.header().rules_version).to_vec();
+        }
         let signer = (!signer.is_empty())
             .then(|| hash("the office's id", signer))
             .transpose()?;
         Ok(Search {
             request: v1::ListLeavesRequest {
-                kinds: kinds
-                    .filter(|it| kind_key(*it) == kind)
-                    .map(i32::from)
-                    .collect(),
+                kinds: kinds.into_iter().map(i32::from).collect(),
                 signers: signer.iter().map(|id| id.to_bytes()).collect(),
                 start_leaf: first as u64,
                 tree_size: newest.header().tree_size,

@@ -54,6 +54,17 @@ impl Named {
         self.0.author_name.as_deref().map(escape)
     }
 
+    /// The name of the author that has co-signed every version, if the author has an approver.
+    pub fn approver(&self) -> Option<String> {
+        Some(escape(&self.0.approver.as_ref()?.name))
+    }
+
+    /// That approver's id.
+    #[wasm_bindgen(js_name = approverId)]
+    pub fn approver_id(&self) -> Option<String> {
+        Some(hex::encode(&self.0.approver.as_ref()?.id))
+    }
+
     /// For each version, oldest first: its number, its leaf and its time.
     pub fn numbers(&self) -> Vec<f64> {
         numbers(&self.0.versions)
@@ -114,9 +125,12 @@ impl Latest {
         Some(self.versions.get(at)?.content.value()?.to_vec())
     }
 
-    /// The key of the standing of the value at this leaf, if only its name was asked for.
-    pub fn standing(&self, leaf: f64) -> Option<String> {
-        let latest = self.versions.first().map(|latest| &latest.state);
+    /// The key of the standing of the value that the entry at `leaf` has put under the name at this place.
+    pub fn standing(&self, at: usize, leaf: f64) -> Option<String> {
+        let before = self.found.iter().take(at).filter(|found| **found == 1);
+        let latest = self.versions.get(before.count());
+        let latest = latest.filter(|_| self.found.get(at) == Some(&1));
+        let latest = latest.map(|latest| &latest.state);
         let standing = ValueStatus::of(v1::EntryKind::NamedValue, leaf as u64, latest)?;
         Some(standing.key().to_owned())
     }
@@ -140,7 +154,7 @@ pub fn is_name(text: &str) -> bool {
     kv::check_name(text).is_ok()
 }
 
-/// The subject of the entries under a name of the author with this id.
+/// The hash of a name of the author with this id.
 #[wasm_bindgen(js_name = nameHash)]
 pub fn name_hash(author: &str, name: &str) -> Result<String, JsError> {
     Ok(kv::name_hash(&hash("the office's id", author)?.0, name).to_string())

@@ -1,6 +1,8 @@
 //! Verified entries of the log, and the hashes of documents.
 
 use bytes::Bytes;
+use cairn_ledger::apps::kv::recorded::{self, RecordedWrite};
+use cairn_ledger::data::transaction;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::verify::facts::{ValueStatus, not_shown};
 use cairn_ledger::verify::{self, VerifiedEntry};
@@ -35,7 +37,7 @@ pub struct Entry {
     /// The length of its body.
     #[wasm_bindgen(readonly)]
     pub bytes: f64,
-    /// Whether anybody may read the body.
+    /// Whether anybody may read the body. That of a transaction is public, even if its values are not.
     #[wasm_bindgen(readonly)]
     pub public: bool,
     /// The verified body, if it was presented.
@@ -47,12 +49,52 @@ pub struct Entry {
     /// If it puts a value under a name: the key of that value's standing by this proof alone.
     #[wasm_bindgen(readonly, js_name = valueStanding)]
     pub value_standing: Option<String>,
+    /// What it writes to its author's register. None: it is a transaction without its body.
+    #[wasm_bindgen(readonly)]
+    pub writes: Option<Vec<Write>>,
     /// The keys of what the proof does not show.
     #[wasm_bindgen(readonly, js_name = notShown)]
     pub not_shown: Vec<String>,
     /// The certificate under which the entry is proven.
     #[wasm_bindgen(readonly)]
     pub certificate: Certificate,
+}
+
+/// One verified write to a register.
+#[wasm_bindgen(getter_with_clone)]
+#[derive(Debug, Clone)]
+pub struct Write {
+    /// The hash of the author's id and the name.
+    #[wasm_bindgen(readonly, js_name = nameHash)]
+    pub name_hash: String,
+    /// The version, if it is known.
+    #[wasm_bindgen(readonly)]
+    pub version: Option<f64>,
+    /// Whether anybody may read the name and the value.
+    #[wasm_bindgen(readonly, js_name = isPublic)]
+    pub is_public: bool,
+    /// The exact name, which is not escaped, if it was presented.
+    #[wasm_bindgen(readonly)]
+    pub name: Option<String>,
+    /// The value, if it was presented.
+    #[wasm_bindgen(readonly)]
+    pub value: Option<Vec<u8>>,
+}
+
+impl From<RecordedWrite> for Write {
+    fn from(write: RecordedWrite) -> Write {
+        let content = write
+            .content
+            .map(|named| (named.name, named.value.to_vec()));
+        let (name, value) = content.unzip();
+        Write {
+            name_hash: write.name_hash.to_string(),
+            version: write.version.map(|version| version as f64),
+            is_public: write.is_public,
+            name,
+            value,
+        }
+    }
 }
 
 #[wasm_bindgen]
@@ -66,12 +108,17 @@ impl Ledger {
         Ok(entry)
     }
 
-    /// The entry of a receipt, with the body in the node's answer to `askEntry`.
+    /// The entry of a receipt, with the body and the values in the node's answer to `askEntry`.
     #[wasm_bindgen(js_name = withBody)]
     pub fn with_body(&self, receipt: &[u8], entry: &[u8]) -> Result<Entry, JsError> {
         let response = v1::GetEntryResponse::decode(entry).map_err(Rejected::new)?;
         let signed = response.entry.unwrap_or_default().entry.unwrap_or_default();
-        let entry = self.verify_entry(&self.receipt(receipt)?, &signed.body)?;
+        let shown = (!signed.body.is_empty()).then_some(&signed.body[..]);
+        let verified = verify::receipt(&self.chain, &self.receipt(receipt)?, shown);
+        let verified = verified.map_err(Rejected::new)?;
+        transaction::check_served(&verified.envelope, &signed.body, &signed.values)
+            .map_err(Rejected::new)?;
+        let entry = Entry::of(&verified, &signed.body, &signed.values);
         // Only restricted bodies can be erased.
         if entry.public && entry.body.is_none() {
             return Err(Rejected::new("the node left out a public body").into());
@@ -113,7 +160,7 @@ impl Ledger {
     ) -> Result<Entry, Rejected> {
         let shown = (!body.is_empty()).then_some(body);
         let entry = verify::receipt(&self.chain, receipt, shown).map_err(Rejected::new)?;
-        Ok(Entry::of(&entry, body))
+        Ok(Entry::of(&entry, body, &[]))
     }
 
     /// As the genesis names the author, or the key's first digits.
@@ -127,7 +174,7 @@ impl Ledger {
 }
 
 impl Entry {
-    fn of(entry: &VerifiedEntry, body: &[u8]) -> Entry {
+    fn of(entry: &VerifiedEntry, body: &[u8], values: &[Bytes]) -> Entry {
         let envelope = &entry.envelope;
         let approvals = entry.signers.iter();
         let approvals = approvals.filter(|(_, purpose)| *purpose == SignaturePurpose::Approval);
@@ -135,6 +182,7 @@ impl Entry {
         let has_body = body.len() as u64 == envelope.body_len;
         let limits = not_shown::of_receipt(envelope.kind(), has_body).into_iter();
         let standing = ValueStatus::of(envelope.kind(), entry.leaf_index, None);
+        let writes = recorded::writes(envelope, &Bytes::copy_from_slice(body), values);
         Entry {
             leaf: entry.leaf_index as f64,
             id: entry.id.to_string(),
@@ -142,10 +190,12 @@ impl Entry {
             subject: hex::encode(&envelope.subject),
             signers: signers.map(hex::encode).collect(),
             bytes: envelope.body_len as f64,
-            public: envelope.visibility() == v1::Visibility::Public,
+            public: envelope.visibility() == v1::Visibility::Public
+                || envelope.kind() == v1::EntryKind::Transaction,
             body: has_body.then(|| body.to_vec()),
             recorded_by_ms: entry.checkpoint.certified_by_ms() as f64,
             value_standing: standing.map(|standing| standing.key().to_owned()),
+            writes: writes.map(|writes| writes.into_iter().map(Write::from).collect()),
             not_shown: limits.map(|limit| limit.key().to_owned()).collect(),
             certificate: Certificate::of(&entry.checkpoint),
         }

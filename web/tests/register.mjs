@@ -193,6 +193,36 @@ export function register(world) {
     assert.doesNotMatch(await page.locator("main").textContent(), /None of the/);
   });
 
+  test("a transaction says for each write whether it still holds, and is found among the values under names", async (t) => {
+    const { net } = world;
+    const rows = Array.from({ length: 21 }, (_, at) => `stall/${at},valid\n`);
+    await net.cairn("kv", "put", "--from", net.write("stalls.csv", `name,value\n${rows.join("")}`), "--atomic", "--public", "--key", key("organiser"));
+    const { leaf_index } = await net.cairn("kv", "get", "stall/7", "--author", await publicKey("organiser"));
+    await put("organiser", "stall/7", "revoked", "--public");
+    for (const [locale, all, next] of [
+      ["zh-CN", /同时写入了 21 个名称/, "后面的写入项"],
+      ["en-GB", /wrote 21 names at once/, "Next writes"],
+    ]) {
+      const page = await open(await device(t, locale), `${first()}/#/entry/${leaf_index}`);
+      await says(page, all);
+      const replaced = [];
+      for (const count of [20, 1]) {
+        if (count === 1) await page.getByText(next).click();
+        await page.waitForFunction((wanted) => document.querySelectorAll(".write").length === wanted, count);
+        const old = page.locator('.write:has([data-standing="replaced"])');
+        replaced.push(...(await old.locator(".quoted").allTextContents()));
+        assert.equal(await page.locator(".write .written:visible").count(), count - (await old.count()));
+        assert.deepEqual(await barriers(page), []);
+        await shot(page, `transaction-${count}-${locale}`, true);
+      }
+      assert.deepEqual(replaced, ["“stall/7”"]);
+      await page.goto(`${first()}/#/search/${encodeURIComponent("stall/7")}`);
+      await page.selectOption("#kind", "named-value");
+      await says(page, /stall\/7 · (version|第) 2.*stall\/7 · (version|第) 1/);
+      assert.deepEqual(page.errors, []);
+    }
+  });
+
   test("a proof file says first that its value may no longer hold, and a withheld value is not absent", async (t) => {
     const { net } = world;
     const { leaf_index } = await put("author-1", "licence/17", "<b>valid", "--public");
@@ -205,16 +235,18 @@ export function register(world) {
 
     const page = await open(await device(t), `${pathToFileURL("dist/index.html")}#/check`);
     const check = async (file) => (await choose(page, file)).textContent();
-    assert.match(await check(await saved.path()), /^This value may no longer hold.*“<b>valid”/);
+    assert.match(await check(await saved.path()), /^This value may no longer hold.*does not have the name and the value/);
     assert.equal(await page.locator(".verdict").count(), 0);
     assert.match(await check(history), /may no longer hold.*withheld.*“licence\/17”.*Version 2.*Version 1 \(replaced\)“<b>valid”/);
     assert.deepEqual(await barriers(page), []);
     await shot(page, "proof-register-en", true);
 
-    const { valid, invalid } = JSON.parse(readFileSync("../ledger/vectors/kv-8.json", "utf8"));
+    const vectors = [8, 10].map((edition) => JSON.parse(readFileSync(`../ledger/vectors/kv-${edition}.json`, "utf8")));
+    const valid = vectors.flatMap((file) => file.valid);
+    const invalid = vectors.flatMap((file) => file.invalid);
     const told = [];
     for (const { file } of valid) told.push(await check(net.write("vector.proof", file)));
-    for (const said of [/had no value under/, /was erased/]) assert.ok(told.some((one) => said.test(one)), said);
+    for (const said of [/had no value under/, /was erased/, /Approved byauthor 2/]) assert.ok(told.some((one) => said.test(one)), said);
     for (const { file } of invalid) {
       await page.locator(".notice.no").evaluateAll((before) => before.forEach((one) => one.remove()));
       assert.match(await check(net.write("vector.proof", file)), /did not pass the check/);

@@ -9,6 +9,7 @@ import { bodies, enums, messages } from "../fields.js";
 import { type Read, hex, read, text } from "../message.js";
 import { shows, signed, terms } from "../parts.js";
 import { shownValue } from "../register/versions.js";
+import { transactionContent } from "../register/writes.js";
 import type { Session } from "../session.js";
 import { tierName } from "../way.js";
 import { count, duration, instant, latest, t } from "../words.js";
@@ -24,7 +25,7 @@ const MOST = 200;
 const LONGEST = 96;
 
 /** What fields mean, by their names. */
-const AUTHOR = /^(author|authority|notary|registrar|institute|stations)$/;
+const AUTHOR = /^(author|approver|authority|notary|registrar|institute|stations)$/;
 const ENTRY = /^(hash|(document|evidence)_hash|objection|(correcting_)?order_id|appeal_id|corrects|entry_ids)$/;
 const SERIAL = /^(serials?|first_serial|removed|vacated|callers)$/;
 const TIME = /(_at|_until|_after|timestamp)_ms$/;
@@ -63,7 +64,7 @@ export function content(entry: Entry, context: Context, instead?: Child): Child[
     [t("提交单位", "Author"), author(names, first)],
     [t("批准单位", "Approved by"), approvals.length > 0 && joined(approvals.map((key) => author(names, key)))],
     [t("摇号", "Lottery"), lottery && h("a", { href: `#/lottery/${lottery.id}` }, lottery.title)],
-    [t("涉及", "Subject"), !lottery && !entry.body && entry.subject && link(entry.subject)],
+    [t("涉及", "Subject"), !lottery && !entry.body && entry.kind !== "transaction" && entry.subject && link(entry.subject)],
     [t("随哪个区块认证", "Certified with block"), count(entry.certificate.height)],
     [t("记录 ID", "Entry id"), copyable(entry.id)],
   ];
@@ -77,12 +78,13 @@ export function content(entry: Entry, context: Context, instead?: Child): Child[
     h("div", { class: "sheet" }, terms(facts.filter(([, value]) => value))),
     h("section", { class: "content" }, h("h3", null, title), instead ?? body(entry, context)),
     detectOnly(entry.certificate),
-    shows(proven, limits(entry.notShown)),
+    shows(proven, limits(entry.notShown.filter((key) => key !== "transaction-values" || !entry.writes?.some(({ value }) => value)))),
     signed(entry.certificate),
   ];
 }
 
-function body({ body, kind, public: isPublic }: Entry, context: Context): Child {
+function body({ body, kind, public: isPublic, writes }: Entry, context: Context): Child {
+  if (kind === "transaction" && writes) return transactionContent(writes);
   if (body) return message(bodies[kind] ?? "", body, context);
   return h(
     "p",

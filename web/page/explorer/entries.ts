@@ -31,8 +31,8 @@ const ID_DIGITS = 8;
 
 /** Which entries: those up to a leaf, with some words, or signed by an office. */
 type Wanted = { last?: number; words?: string; office?: string };
-/** An entry with its signers, and the lottery that it belongs to. */
-type Listed = { entry: Entry; signers: Office[]; lottery: Lottery | undefined; act: Act | undefined };
+/** An entry with its signers, the lottery that it belongs to, and the words that were searched. */
+type Listed = { entry: Entry; signers: Office[]; lottery: Lottery | undefined; act: Act | undefined; words: string };
 /** The entries that fit, from the leaf `last` down to the one after `next`. `by` has those whose indexes were used. */
 type Found = { rows: Listed[]; last: number; next: number; failed: Unknown | undefined; by: string[] };
 
@@ -115,7 +115,9 @@ export class Entries {
     const { session, wanted, kept } = this;
     const found = await receipt(session, String(leaf));
     if (found instanceof Unknown) return found;
-    if (kept.kind && found.entry.kind !== kept.kind) return undefined;
+    // Transactions write values under names, too.
+    const isOfKind = kept.kind === "named-value" ? Boolean(found.entry.valueStanding) : found.entry.kind === kept.kind;
+    if (kept.kind && !isOfKind) return undefined;
     const signers: Office[] = [];
     for (const key of found.entry.signers) {
       const signer = await officeOf(session, key);
@@ -123,12 +125,14 @@ export class Entries {
       signers.push(signer ?? { id: key, name: key.slice(0, 16) });
     }
     if (wanted.office && !signers.some(({ id }) => id === wanted.office)) return undefined;
-    const body = hasSummary(found.entry) ? withBody(session, found) : found.entry;
+    const words = wanted.words ?? "";
+    // Otherwise a search would find only the older versions of a name.
+    const isSearched = words !== "" && found.entry.kind === "transaction";
+    const body = hasSummary(found.entry) || isSearched ? withBody(session, found) : found.entry;
     const [entry, lottery, done] = await Promise.all([body, provenLottery(session, found.entry), actOf(session, found.entry)]);
     if (entry instanceof Unknown) return entry;
     if (lottery instanceof Unknown) return lottery;
-    const words = wanted.words ?? "";
-    const row = { entry, signers, lottery, act: done instanceof Unknown ? undefined : done };
+    const row = { entry, signers, lottery, words, act: done instanceof Unknown ? undefined : done };
     const line = [kindOf(entry, row.act), says(row), lottery?.title, ...signers.map(({ name }) => name)].join(" ");
     const isId = words.length >= ID_DIGITS && entry.id.startsWith(words.toLowerCase());
     return isId || hasWords(line, words) ? row : undefined;
@@ -170,8 +174,8 @@ export class Entries {
   }
 }
 
-function says({ entry, lottery, act }: Listed): string {
-  return act ? aboutAct(act) : summary(entry, lottery);
+function says({ entry, lottery, act, words }: Listed): string {
+  return act ? aboutAct(act) : summary(entry, lottery, words);
 }
 
 function columns(): Column<Listed>[] {

@@ -1,10 +1,10 @@
 // What an entry says, in one line for the list of entries.
 
-import type { Entry, Lottery } from "../../generated/cairn.js";
+import { type Entry, type Lottery, type Write, visible } from "../../generated/cairn.js";
 import { bodies, enums } from "../fields.js";
 import { type Read, numbers, read, strings, text } from "../message.js";
 import { tierName } from "../way.js";
-import { count, t } from "../words.js";
+import { count, hasWords, t } from "../words.js";
 
 /** Longer bodies are not fetched for a line. */
 const MAX_BYTES = 16_384;
@@ -16,9 +16,10 @@ export function hasSummary(entry: Entry): boolean {
   return (entry.public || entry.kind === "status-order") && entry.bytes <= MAX_BYTES && entry.kind !== "lottery-open";
 }
 
-/** The line, without the kind and the lottery, which have their own columns. */
-export function summary({ body, kind, subject, public: isPublic }: Entry, lottery: Lottery | undefined): string {
+/** The line, without the kind and the lottery, which have their own columns. Names with the `searched` words come first. */
+export function summary({ body, kind, subject, public: isPublic, writes }: Entry, lottery: Lottery | undefined, searched = ""): string {
   if (!body) return isPublic ? "" : t("内容不公开", "restricted");
+  if (kind === "transaction") return written(writes ?? [], searched);
   const fields = read(bodies[kind] ?? "", body);
   const [words, number] = [(name: string) => text(strings(fields, name)[0]), (name: string) => numbers(fields, name)[0] ?? 0];
   const row = (serial: number) => (lottery ? t(`${lottery.numberOf(serial)} 号`, `no. ${lottery.numberOf(serial)}`) : String(serial));
@@ -53,6 +54,12 @@ export function summary({ body, kind, subject, public: isPublic }: Entry, lotter
     default:
       return ["name", "region", "reason", "legal_basis"].map(words).filter(Boolean).join(" · ");
   }
+}
+
+function written(writes: Write[], searched: string): string {
+  const line = ({ name, version = 0 }: Write) => (name === undefined ? t("内容不公开", "restricted") : `${visible(name)} · ${t(`第 ${version} 版`, `version ${version}`)}`);
+  const lines = writes.map(line);
+  return some([...lines.filter((text) => hasWords(text, searched)), ...lines.filter((text) => !hasWords(text, searched))]);
 }
 
 function chosen(fields: Read[], row: (serial: number) => string): string {

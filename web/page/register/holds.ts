@@ -1,33 +1,35 @@
 // Says whether a value that was recorded still holds. This stands before the value of an entry or a proof file.
 
-import type { Certificate, Entry, Named } from "../../generated/cairn.js";
-import { type Answer, Unknown } from "../answer.js";
-import { isRevoked, officeOf } from "../authors.js";
+import type { Entry, Named } from "../../generated/cairn.js";
+import { Unknown } from "../answer.js";
 import { type Child, h } from "../dom.js";
 import { detectOnly } from "../explorer/overview.js";
 import { limits } from "../facts.js";
-import { read, strings } from "../message.js";
 import { notice, shows, signed, terms } from "../parts.js";
 import type { Session } from "../session.js";
 import type { Words } from "../standing.js";
-import { count, moment, t } from "../words.js";
+import { moment, t } from "../words.js";
 import { addressOf } from "./address.js";
-import { latestOf, unread } from "./ask.js";
+import { unread } from "./ask.js";
 import { follow } from "./follow.js";
-import { type Version, earlier, latestVersion, presentVersion, quoted, recorded, revoked, versionsOf } from "./versions.js";
+import { earlier, latestVersion, presentVersion, quoted, recorded, revoked, versionsOf } from "./versions.js";
+import { keyOf, present, remark, severalWrites } from "./writes.js";
 
-type Present = { standing: string | undefined; latest: Version | undefined; isRevoked: boolean; certificate: Certificate };
-
-/** Asks for the latest version of the name under which an entry has put a value. */
+/** Asks for the latest version of each name under which an entry has put a value. */
 export async function holds(session: Session, entry: Entry, again: () => void): Promise<Words> {
-  const ask = () => present(session, entry);
+  const { writes } = entry;
+  // Without its body, a transaction's names are unknown.
+  if (!writes?.[0]) return () => h("div", { class: "page register" }, remark(entry.valueStanding));
+  if (writes.length > 1) return severalWrites(session, entry, writes);
+  const { nameHash } = writes[0];
+  const ask = () => present(session, entry, [nameHash]);
   const found = await ask();
   const link = () => linkOf(session.ledger.chainId, entry);
   if (found instanceof Unknown) return () => h("div", { class: "page register" }, remark(entry.valueStanding), unread(session, found, again), link());
   return follow(session, found, {
     ask,
-    key: ({ latest, isRevoked }) => `${latest?.number} ${latest?.state} ${isRevoked}`,
-    view: ({ standing, latest, isRevoked }, isOld, asOf) => [
+    key: keyOf,
+    view: ({ standings: [{ standing, latest } = { standing: entry.valueStanding, latest: undefined }], isRevoked }, isOld, asOf) => [
       !(isOld && standing === "latest") && remark(standing, latest),
       isRevoked && revoked(),
       standing !== entry.valueStanding && latest && presentVersion(latest, isOld, isRevoked),
@@ -37,38 +39,14 @@ export async function holds(session: Session, entry: Entry, again: () => void): 
   });
 }
 
-async function present(session: Session, entry: Entry): Promise<Answer<Present>> {
-  const [found, office] = await Promise.all([latestOf(session, [entry.subject]), officeOf(session, entry.signers[0] ?? "")]);
-  if (found instanceof Unknown) return found;
-  if (office instanceof Unknown) return office;
-  const ended = office ? await isRevoked(session, office.id) : new Unknown("behind", "the entry's author is not known yet");
-  if (ended instanceof Unknown) return ended;
-  return { standing: found.standing(entry.leaf), latest: versionsOf(found)[0], isRevoked: ended, certificate: found.certificate };
-}
-
-/** A `ValueStanding` of the ledger in words. */
-function remark(standing: string | undefined, latest?: Version): HTMLElement {
-  const number = count(latest?.number ?? 0);
-  const warning = (words: string) => notice("care", h("p", null, h("strong", null, words)));
-  const element =
-    standing === "latest"
-      ? h("p", null, t("这条记录是这个名称下的最新版本。", "This entry is the latest version of its name."))
-      : standing === "replaced"
-        ? warning(t(`这条记录的内容已不再有效：第 ${number} 版取代了它。`, `This entry's value no longer holds: version ${number} has replaced it.`))
-        : warning(t("这个内容可能已不再有效：它可能已被新的版本（例如撤销）取代。", "This value may no longer hold: a later version, such as a revocation, may have replaced it."));
-  element.dataset["standing"] = standing;
-  return element;
-}
-
 function link(address: string): HTMLElement {
   return h("a", { class: "button", href: address }, t("查看现在的内容和历史", "See what holds now, and the history"));
 }
 
-/** Only a body has the name. */
-function linkOf(chainId: string, { body, signers: [key = ""] }: Entry): Child {
-  if (!body) return null;
-  const [name] = strings(read("NamedValue", body), "name");
-  return link(addressOf(chainId, key, new TextDecoder().decode(name)));
+/** Only a value has the name. */
+function linkOf(chainId: string, { writes, signers: [key = ""] }: Entry): Child {
+  const name = writes?.[0]?.name;
+  return name !== undefined && link(addressOf(chainId, key, name));
 }
 
 /** What stands first if a file proves an entry with a value. No node is asked. */
@@ -90,6 +68,7 @@ export function versionsInFile(chainId: string, named: Named): HTMLElement {
   const facts: [string, Child][] = [
     [t("编号", "Number"), quoted(named.name())],
     [t("登记单位", "Office"), h("div", null, office, h("small", null, `ID ${named.authorId().slice(0, 8)}`))],
+    [t("批准单位", "Approved by"), latest && named.approver() && h("div", null, named.approver(), h("small", null, `ID ${named.approverId()?.slice(0, 8)}`))],
     [t("最后修改", "Last changed"), latest && recorded(latest)],
   ];
   return h(

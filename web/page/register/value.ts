@@ -88,6 +88,10 @@ function view(session: Session, { named, certificate }: Proven, isOld: boolean, 
     const corrected = numberForm(named.exactName(), (name) => addressOf(session.ledger.chainId, id, name));
     return [...before, absent(), terms([office]), corrected, asOf];
   }
+  const approverId = named.approverId();
+  const approver: [string, Child][] = approverId
+    ? [[t("批准单位", "Approved by"), h("div", null, officeLink({ id: approverId, name: named.approver() ?? "" }), h("small", null, `ID ${approverId.slice(0, 8)}`))]]
+    : [];
   const ago = age(Math.max(Date.now(), certificate.asOfMs) - latest.timeMs);
   const checked = t(
     "您的设备核对了：框内的文字由这个单位写入，并且截至下面的时间没有更新的版本。证照是否有效，请看框内的文字。",
@@ -96,7 +100,7 @@ function view(session: Session, { named, certificate }: Proven, isOld: boolean, 
   return [
     ...before,
     presentVersion(latest, isOld, named.authorRevoked()),
-    terms([office, [t("最后修改", "Last changed"), h("div", null, recorded(latest), h("small", null, t(`${ago}前`, `${ago} ago`)))]]),
+    terms([office, ...approver, [t("最后修改", "Last changed"), h("div", null, recorded(latest), h("small", null, t(`${ago}前`, `${ago} ago`)))]]),
     h("div", { class: "checked" }, latest.value && !named.authorRevoked() && h("p", { class: "hint" }, checked), asOf),
     latest.number > 1 && history(session, named),
     details(t("这不能说明的事", "What this does not show"), ...limits(named.notShown().filter((key) => key !== "earlier-versions")).map((limit) => h("p", null, limit))),

@@ -125,6 +125,7 @@ pub static CAVEAT: Group = Group(&[
     ("replacements", Bilingual { zh: "选定的房源没有被更换过：较早开设的摇号，证明里只有最后一套", en: "that no chosen flat was replaced: proofs of older lotteries show only the last one" }),
     ("roster", Bilingual { zh: "名单上的人都有资格，并且没有人被漏登", en: "that the list contains the right people" }),
     ("row-owner", Bilingual { zh: "这个编号属于谁", en: "whose number it is" }),
+    ("transaction-values", Bilingual { zh: "这个事务的名称和内容：一个名称的证明里才有", en: "the names and values of this transaction: the proof of a name shows them" }),
     ("truth", Bilingual { zh: "记录的内容属实：只能证明它们是这样记录的", en: "that recorded statements are true, only that they were recorded in this form" }),
     ("value", Bilingual { zh: "不公开或已清除的内容", en: "the values that are withheld or erased" }),
 ]);
@@ -230,6 +231,7 @@ pub static QUESTION: Group = Group(&[
     ("renunciation", Bilingual { zh: "书面放弃是否出自中签者本人：这由两家单位记录", en: "whether the winner wrote the renunciation: two institutions recorded it" }),
     ("replacements", Bilingual { zh: "选定的房源是否被更换过：较早开设的摇号，证明里只有最后一套", en: "whether a chosen flat was replaced: proofs of older lotteries show only the last one" }),
     ("roster", Bilingual { zh: "名单上的人是否都有资格，是否有人被漏登", en: "whether the list contains the right people" }),
+    ("transaction-values", Bilingual { zh: "这个事务的名称和内容是什么：它的回执里只有它们的指纹", en: "what the names and values of this transaction are: its receipt has only their hashes" }),
     ("truth", Bilingual { zh: "记录的内容是否属实", en: "whether what was recorded is true" }),
     ("value", Bilingual { zh: "不公开或已清除的内容是什么", en: "what the withheld or erased values are" }),
 ]);
