@@ -15,7 +15,7 @@ const QUESTIONS = {
   status: /\/status$/,
   receipt: /\/receipt$/,
   map: /\/map\//,
-  value: /\/kv\//,
+  value: /\/kv\/|\/values$/,
   list: /\/entries\?page_size/,
   inclusions: /\/inclusions$/,
 };

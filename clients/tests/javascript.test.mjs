@@ -7,6 +7,7 @@ import { before, test } from "../../web/tests/time-limit.mjs";
 import { dishonest } from "./dishonest.mjs";
 import { failover } from "./failover.mjs";
 import { page } from "./page.mjs";
+import { registers } from "./registers.mjs";
 import { behind, serve } from "./servers.mjs";
 import { cairn, PackageTestnet, request } from "./package.mjs";
 import { types } from "./types.mjs";
@@ -101,12 +102,13 @@ test("a name gets one version for each change, and a loser is told", async () =>
 test("a node that is behind neither causes a conflict nor swallows a value", async (t) => {
   const { net } = world;
   const [old, key, name] = [await behind(t, net.nodes()[0]), net.key("author-1"), "licence/behind"];
-  const put = (ledger, value, ifVersion) => ledger.put(name, value, key, { public: true, ifVersion });
-  const [ledger, alone] = [await cairn.connect(net.nodes(), net.chain), await cairn.connect([old], net.chain, { maxAgeMs: Number.POSITIVE_INFINITY })];
+  // A restricted value is always compared first.
+  const put = (ledger, value, ifVersion) => ledger.put(name, value, key, { public: false, ifVersion });
+  const [ledger, alone] = [await cairn.connect(net.nodes(), net.chain), await cairn.connect([old], net.chain, { maxAgeMs: Number.POSITIVE_INFINITY, timeoutMs: 10_000 })];
   await put(ledger, "revoked");
   // The node has the version before its answer is frozen.
-  await (await cairn.connect([net.nodes()[0]], net.chain)).put(name, "revoked", key, { public: true, ifVersion: 0 });
-  assert.equal((await alone.get(key.publicKey, name)).version, 1);
+  await (await cairn.connect([net.nodes()[0]], net.chain)).put(name, "revoked", key, { public: false, ifVersion: 0 });
+  assert.equal((await put(alone, "revoked", 0)).version, 1);
   await put(ledger, "valid");
   const strict = await cairn.connect([old], net.chain);
 
@@ -340,6 +342,7 @@ test("a key is written as the command reads it, and does not change with the cal
   assert.ok(shown.includes(key.publicKey), shown);
 });
 
+registers(world);
 failover(world);
 dishonest(world);
 versions(world);

@@ -29,15 +29,19 @@ export function between(test, node, change) {
   });
 }
 
-/** A node that is behind: it repeats its first answer to each question. */
+/** A node that is behind: it repeats its first answer to each read, whatever log size is requested. It passes entries on. */
 export function behind(test, node) {
   const known = new Map();
   return serve(test, async (asked, answer) => {
-    if (!known.has(asked.url)) {
-      const from = await request(node + asked.url);
-      known.set(asked.url, [from.status, await from.text()]);
+    const parts = [];
+    for await (const part of asked) parts.push(part);
+    const body = parts.length > 0 ? Buffer.concat(parts) : undefined;
+    const question = `${asked.url} ${body}`.replace(/[?&,]"?min_tree_size"?[=:]\d+/, "");
+    if (!known.has(question) || asked.url.includes("wait_for")) {
+      const from = await request(node + asked.url, { method: asked.method, body });
+      known.set(question, [from.status, await from.text()]);
     }
-    const [status, text] = known.get(asked.url);
+    const [status, text] = known.get(question);
     answer.writeHead(status).end(text);
   });
 }

@@ -428,14 +428,14 @@ class RegisterSituations(LedgerTest):
         for value in ("valid", "withdrawn"):
             cls.ledger.put("licence-17", value, key, public=True)
         python.record("author-revoke", {"author": key.public_key}, MEMBERS, author=NOTARY)
-        replaced = next(entry for entry in cls.ledger.entries() if entry["entry_kind"] == "named-value")
+        replaced = next(entry for entry in cls.ledger.entries() if entry["entry_kind"] == "transaction")
         receipt = {
-            "entry_kind": "named-value",
-            "named_value.standing": "may-be-replaced",
-            "named_value.name": "licence-17",
-            "named_value.text": "valid",
+            "entry_kind": "transaction",
+            "transaction.standing": "may-be-replaced",
+            "writes.*.version": [1],
+            "writes.*.is_public": [True],
         }
-        revoked = {"author_revoked": True, "version": 2, "text": "withdrawn"}
+        revoked = {"author_revoked": True, "version": 2, "text": "withdrawn", "position": 0, "approver": None}
         cls.table = [
             Situation("receipt of a replaced value", "entry", (replaced["entry_id"],), receipt),
             Situation("value of a revoked author", "get", (key.public_key, "licence-17"), revoked),

@@ -245,6 +245,8 @@ class Stranger:
             return range(self.height + 1)
         if "leaf" in field.name:
             return range(self.size)
+        if field.name == "min_tree_size":
+            return [self.size]
         # For a version that no other follows, a node says that it may be behind.
         return [] if field.name.endswith("_ms") or field.name == "from_version" else range(3)
 
@@ -277,7 +279,9 @@ class Stranger:
             "^u64.UTC day": lambda: [day.to_bytes(8, "big") for day in (today - 1, today)],
             "^u64": lambda: [number.to_bytes(8, "big") for number in range(3)],
             "^u32": lambda: [number.to_bytes(4, "big") for number in range(1, 3)],
-            "^name hash": lambda: self.ids("subject"),
+            "^name hash": lambda: self.ids("subject", "name_hash"),
+            "^u16": lambda: [number.to_bytes(2, "big") for number in range(3)],
+            "^entry id": lambda: self.ids("entry_id"),
             "^region|^reason|name": lambda: [text.encode() for text in self.texts("region", "reason", "unit")],
             "^code": lambda: self.codes,
             "^chain id": lambda: self.ids("chain_id", "genesis_hash"),

@@ -34,9 +34,9 @@ AGREED = (
     "signers.*.public_key",
     "effective_until_ms",
 )
-#: The first needs a ledger whose nodes were all lost, and test_verdicts.py verifies its receipt. The second needs a
-#: later edition, so `RegisterSituations` has it.
-NOT_RECORDED = {"membership-restart", "named-value"}
+#: The first needs a ledger whose nodes were all lost, and test_verdicts.py verifies its receipt. The others need later
+#: editions. `RegisterSituations` has a transaction.
+NOT_RECORDED = {"membership-restart", "named-value", "transaction"}
 #: The keys that a command may add to the facts of a proof, as docs/clients.md lists them.
 ADDED = {
     "proof verify": {"signers.*.name"},
@@ -402,15 +402,16 @@ class RegisterAnswers(Comparisons, RegisterSituations):
             *self.ask_http(f"blocks/{entry['height']}")["block"]["outcomes"],
             self.ask_http(f"entries/{leaf}/receipt"),
         ]
-        self.compare([row] * 5, answers, "named_value")
-        self.assertNotIn("named_value", listed[0])
+        self.compare([row] * 5, answers, "transaction|writes")
+        self.assertEqual([at(answer, "writes.*.text") for answer in answers], [["valid"]] * 4 + [[None]])
+        self.assertNotIn("writes", listed[0])
 
     def test_command(self) -> None:
         command = self.asked_command
         self.compare_each(self.table, lambda row: command("proof verify", self.files[row.name]))
         self.compare_each(self.rows("get"), lambda row: command("kv get --allow-revoked --author", *row.about))
         # It asks for the latest version, so it knows more than a receipt.
-        known = command("entry get", *self.rows("entry")[0].about)["named_value"]
+        known = command("entry get", *self.rows("entry")[0].about)["transaction"]
         self.assertEqual((known["standing"], known["latest_version"], known["author_revoked"]), ("replaced", 2, True))
 
     def test_python_verifier(self) -> None:

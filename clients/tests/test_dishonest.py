@@ -27,6 +27,7 @@ NOT_WALKED = {
     "applicant": "the command `lottery check` uses the same function",
     "follow": "it calls `entries`",
     **dict.fromkeys(("put", "put_many", "get", "history", "list_values"), "the command `kv` uses the same functions"),
+    **dict.fromkeys(("transaction", "draft_transaction", "watch"), "the command `kv` uses the same functions"),
 }
 WALKED = {"check", "submit", "record", "status", "receipt", "document", "value", "entries", "size", "trust_file"}
 

@@ -83,6 +83,14 @@ class Guide(LedgerTest):
         self.settle()
         self.assertEqual(self.connect().list_values(office, "licence/2").values["licence/20"].text, "revoked")
 
+    def test_a_transaction_and_a_watch(self) -> None:
+        (self.folder / "transfer.py").write_text(printed("python", "from cairn import Key"))
+        (self.folder / "transfer.mjs").write_text(printed("js", "// transfer.mjs"))
+        (self.folder / "node_modules").symlink_to(NODE_MODULES)
+        for command, names in [((sys.executable, "transfer.py"), "A/1 A/2"), (("node", "transfer.mjs"), "B/1 B/2")]:
+            old, new = names.split()
+            self.assertCountEqual(self.run_program(*command).splitlines(), [f"{old} valid", f"{old} transferred", f"{new} valid"])
+
     def test_a_register_in_javascript(self) -> None:
         key = cairn.Key.read(self.key())
         self.connect().put_many({"shop/1": "valid", "shop/2": "revoked"}, key, public=True)

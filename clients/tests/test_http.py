@@ -111,6 +111,7 @@ class Http(LedgerTest):
         asked: dict[str, tuple[str, dict[str, Any] | None]] = {
             "BatchGetEntries": ("leaves/entries", {"leaf_indexes": [0, 2]}),
             "ListLeaves": ("leaves", {"kinds": ["evidence"]}),
+            "ListNames": ("names", {"author": self.authority}),
             "BatchGetInclusionProofs": ("inclusions", {"leaf_indexes": [2, 0]}),
             "BatchGetStatus": ("codes", {"codes": [CODE, UNKNOWN]}),
             "BatchGetVersions": ("kv", {"name_hashes": [UNKNOWN]}),
@@ -163,9 +164,24 @@ class Http(LedgerTest):
                 fields = schemas[schema["$ref"].rsplit("/", 1)[1]]["properties"]
                 # Which facts a value of the map has depends on its namespace, and only a later answer has a `page`.
                 if name != "GetMapProof":
-                    absent = {"ListVersions": "page", "GetReceipt": "named_value"}.get(name)
+                    absent = {"ListVersions": {"page"}, "GetReceipt": {"named_value", "transaction", "writes"}}.get(name, set())
                     # Only the error of a rejected entry has its status.
-                    self.assertEqual(set(answer.fields), set(fields) - {"status" if reason else absent})
+                    self.assertEqual(set(answer.fields), set(fields) - ({"status"} if reason else absent))
+
+    def test_a_page_of_large_transactions_has_all_writes(self) -> None:
+        key = cairn.Key.read(self.key("registrar"))
+        # One page has more values than a response in JSON may have.
+        written = self.ledger.put_many(dict.fromkeys(map(str, range(32_000)), "x"), key, public=True)
+        leaves = sorted({version.leaf_index for version in written.values()})
+        names: list[str] = []
+        start = leaves[0]
+        while start <= leaves[-1]:
+            page = self.ask("GET", f"entries?page_size=1000&start_leaf={start}").fields
+            names += [write["name"] for entry in page["entries"] for write in entry["writes"]]
+            start = page["next_leaf"]
+        self.assertCountEqual(names, written)
+        batch = self.ask("POST", "leaves/entries", {"leaf_indexes": leaves}).fields["entries"]
+        self.assertEqual({len(entry["writes"]) for entry in batch}, {1_000})
 
     def test_proofs_can_be_verified_without_the_node(self) -> None:
         document, restricted, lottery = self.document, self.restricted, self.lottery

@@ -7,6 +7,7 @@ told that they become public, and identities and salts in files. test_parties.py
 from __future__ import annotations
 
 import base64
+import contextlib
 import csv
 import functools
 import json
@@ -21,12 +22,14 @@ from urllib.request import ProxyHandler, build_opener
 import cairn
 import debian
 from front_ends import AUTHOR, Command, Desk, JavaScript, Python
-from protos import KINDS, MESSAGES, Kind
+from protos import KINDS, MESSAGES, Kind, inside
 from proxies import ReverseProxy
 from stranger import GUESSED_NAMES, Seen, Stranger, find, values_of
 from support import ROOT, LedgerTest, attempts
 
-RESTRICTED = [kind for kind in KINDS.values() if kind.restricted]
+#: A transaction cannot be made from fields. Its body is public, and its values are beside the body.
+FROM_FIELDS = {name: kind for name, kind in KINDS.items() if name != "transaction"}
+RESTRICTED = [kind for kind in FROM_FIELDS.values() if kind.restricted]
 #: What every order of the command has.
 ORDER = f"code order --key @{AUTHOR} --region lakeside --basis law --status yellow --lapses-days 7 --on-lapse green"
 ORDER_TEXTS = ["--reason", "close contact", "--contact", "12345", "--operator", "7", "--rule-version", "1"]
@@ -131,6 +134,14 @@ class Scene(LedgerTest):
                 cls.secrets[digits.encode() if is_text else bytes.fromhex(digits)] = f"{kind.name}.{name}"
 
     @classmethod
+    def note_writes(cls, writes: list[dict]) -> None:
+        for write in writes:
+            if not write["is_public"]:
+                cls.secrets[bytes.fromhex(write["value"])] = "transaction.value"
+                if write["name"] not in GUESSED_NAMES:
+                    cls.secrets[write["name"].encode()] = "transaction.name"
+
+    @classmethod
     def order_fields(cls, code: str) -> dict:
         """An order for one code. The command computes the root of its changes."""
         draft, codes = cls.data / f"{code}.draft", cls.file(f"code\n{code}\n", "csv")
@@ -159,7 +170,9 @@ class Scene(LedgerTest):
         cls.recorded = list(cairn.connect([f"unix:{cls.socket}"], cls.chain_id).entries())
         for entry in cls.recorded:
             kind = KINDS[entry["envelope"]["kind"]]
-            if entry.get("body") and (kind.restricted or entry["envelope"]["visibility"] == "restricted"):
+            if kind.name == "transaction":
+                cls.note_writes(entry["writes"])
+            elif entry.get("body") and (kind.restricted or entry["envelope"]["visibility"] == "restricted"):
                 cls.note_body(kind, entry["body"])
         codes = [secret for secret, what in cls.secrets.items() if re.search(r"\.codes?$", what)]
         stranger = Stranger(cls.nodes[0], codes)
@@ -219,6 +232,24 @@ class NewestEdition(Scene):
         for name in (*GUESSED_NAMES, new_value()):
             cls.ledger.put(name, os.urandom(32), cls.python.key("author-1"), public=False)
             cls.command(f"kv put {name} --restricted --key @author-1 --file", cls.file(new_value()))
+        # Beside a public value, and in a transaction that is rejected.
+        key = cls.python.key("author-1")
+        mixed = [cairn.Write("open", "valid", 0, public=True), cairn.Write(new_value(), os.urandom(32), 0, public=False)]
+        loser = cls.ledger.draft_transaction([mixed[0], cairn.Write(new_value(), os.urandom(32))], key, public=False)
+        winner = cls.ledger.draft_transaction(mixed, key)
+        cls.ledger.submit(winner)
+        with contextlib.suppress(cairn.Refused):
+            cls.ledger.submit(loser)
+        assert cls.ledger.status(loser.entry_id).state == "rejected"
+        cls.note_writes(loser.fields["writes"])
+        for fields in (winner.fields, loser.fields):
+            for value in fields["values"]:
+                for salt in inside(bytes.fromhex(value), "NamedValue", "salt"):
+                    cls.secrets[salt] = "transaction.salt"
+        # Programs can still record the earlier kind. A draft that is not submitted gives the name's hash.
+        (write,) = cls.ledger.draft_transaction([cairn.Write(new_value(), "x")], key, public=True).fields["writes"]
+        body = {"name_hash": write["name_hash"], "name": write["name"], "version": 1, "value": new_value(), "salt": new_value()}
+        cls.ledger.record("named-value", body, key)
 
     @classmethod
     def use_the_commands_for_codes(cls) -> None:
@@ -342,7 +373,7 @@ class NewestEdition(Scene):
     def test_a_stranger_reads_what_signers_are_told_for_every_kind(self) -> None:
         compared = set()
         for entry in self.recorded:
-            if entry["envelope"]["visibility"] == "restricted" and entry.get("body"):
+            if entry["envelope"]["visibility"] == "restricted" and entry.get("body") and entry["entry_kind"] in FROM_FIELDS:
                 kind = KINDS[entry["envelope"]["kind"]]
                 compared.add(kind.name)
                 # That the other fields stay hidden is the result of test_a_stranger_finds_nothing_personal.
@@ -352,14 +383,14 @@ class NewestEdition(Scene):
                         # A path is in proofs only, as bytes.
                         wanted = bytes.fromhex(value) if name == "path" else value.encode()
                         self.assertTrue(any(wanted in one.content for one in self.stranger.seen), (kind, name))
-        for kind in (kind for kind in KINDS.values() if kind.name not in compared):
+        for kind in (kind for kind in FROM_FIELDS.values() if kind.name not in compared):
             if self.public_fields(kind) != {field.name for field in MESSAGES[kind.body]}:
                 with self.assertRaisesRegex(cairn.Refused, "MUST_BE_PUBLIC", msg=f"record a restricted {kind.name}"):
                     self.ledger.submit(self.python.sign({kind.name: signable(kind)}, public=False)[0])
 
     def test_command_packages_and_desk_tell_signers_the_same(self) -> None:
         draft = self.command.folder / "told.draft"
-        for kind in KINDS.values():
+        for kind in FROM_FIELDS.values():
             self.python.sign({kind.name: signable(kind)}, public=False)[0].save(draft)
             told = self.command("entry show", draft)["public_fields"]
             self.assertEqual(set(told), self.public_fields(kind), kind)
@@ -381,6 +412,7 @@ class NewestEdition(Scene):
         self.assertGreater(len(self.stranger.entries), len(self.recorded))
         expected = {"identity", "salt", "status-chunk.blind", "code-issue.holders", "redemption.identity_hash"}
         expected |= {"named-value.name", "named-value.value", "named-value.salt"}
+        expected |= {"transaction.name", "transaction.value", "transaction.salt"}
         self.assertEqual(expected - set(self.secrets.values()), set())
 
     def test_every_recorded_body_has_the_visibility_of_its_kind(self) -> None:
@@ -391,13 +423,13 @@ class NewestEdition(Scene):
             self.assertEqual(envelope["visibility"], "restricted" if restricted else "public", entry)
 
     def test_packages_sign_every_kind_with_its_default_or_as_chosen(self) -> None:
-        bodies = {name: signable(kind) for name, kind in KINDS.items()}
+        bodies = {name: signable(kind) for name, kind in FROM_FIELDS.items()}
         for package in (self.python, self.javascript):
             for public in (None, True, False):
                 signed = [entry.fields["envelope"] for entry in package.sign(bodies, public)]
                 self.assertEqual(
                     {envelope["kind"]: envelope["visibility"] == "public" for envelope in signed},
-                    {kind.name: not kind.restricted if public is None else public for kind in KINDS.values()},
+                    {kind.name: not kind.restricted if public is None else public for kind in FROM_FIELDS.values()},
                 )
             with self.assertRaisesRegex((AssertionError, TypeError), "true or false|[bB]ool"):
                 package.sign(bodies, "false")

@@ -91,6 +91,77 @@ class Package(LedgerTest):
         with self.assertRaisesRegex(cairn.NotFound, "neither the id nor a key"):
             ledger.get(NOTHING, "许可/17")
 
+    def decide(self, kind: str, fields: dict[str, Any], members: tuple[int, ...] = (2, 3, 4)) -> None:
+        approvers = [cairn.Key.read(self.key(f"author-{member}")) for member in members]
+        self.ledger.record(kind, fields, self.notary, approvers=approvers)
+
+    def new_author(self, name: str, **more: str) -> cairn.Key:
+        key = cairn.Key.create(self.folder / f"{name}.key")
+        self.decide("author-register", {"public_key": key.public_key, "name": name, "role": "registrar", **more})
+        return key
+
+    def test_a_transaction_writes_all_names_or_none_and_can_be_repeated(self) -> None:
+        ledger, key = self.ledger, self.new_author("Licence Office")
+        ledger.put("old", "valid", key, public=True)
+        end = cairn.Write("old", "transferred", if_version=1)
+        transfer = [end, cairn.Write("new", "valid", if_version=0), cairn.Write("holder", "Li", if_version=0, public=False)]
+        for is_new in (True, False):
+            written = ledger.transaction(transfer, key, public=True)
+            self.assertEqual({(version.entry_id, version.is_new) for version in written.values()}, {(written["old"].entry_id, is_new)})
+        self.assertCountEqual([version.position for version in written.values()], range(3))
+        self.assertEqual(ledger.get(key.public_key, "holder").state, "withheld")
+        with self.assertRaises(cairn.Refused) as refused:
+            ledger.transaction([end, cairn.Write("third", "valid", 0), cairn.Write("new", "revoked", 7)], key, public=True)
+        self.assertEqual((refused.exception.reason, refused.exception.names), ("VERSION_CONFLICT", ("old", "new")))
+        self.assertEqual(ledger.get(key.public_key, "third").version, 0)
+        for writes in ([], [end], [("old", "valid")], [cairn.Write("a", "b", public="false")]):
+            self.assertRaises(cairn.Usage, ledger.transaction, writes, key)
+
+    def test_the_writes_of_an_author_with_an_approver_need_a_draft_that_the_approver_signs(self) -> None:
+        ledger, approver = self.ledger, self.new_author("Quality Manager")
+        key = self.new_author("Laboratory", approver=approver.public_key)
+        writes = [cairn.Write("batch/7", "passed", if_version=0, public=False)]
+        with self.assertRaises(cairn.Refused) as refused:
+            ledger.transaction(writes, key)
+        self.assertEqual(refused.exception.reason, "APPROVAL_MISSING")
+        file = self.folder / "batch.draft"
+        ledger.draft_transaction(writes, key).save(file)
+        self.assertEqual(file.stat().st_mode & 0o077, 0)
+        draft = cairn.Entry.load(file)
+        self.assertEqual([(write["name"], write["text"]) for write in draft.fields["writes"]], [("batch/7", "passed")])
+        ledger.submit(draft.approve(approver, self.chain_id))
+        proof = ledger.get(key.public_key, "batch/7", own_key=key)
+        self.assertEqual((proof.text, proof.approver_name), ("passed", "Quality Manager"))
+        self.assertEqual([version.approved_by for version in proof], [approver.public_key])
+        self.assertEqual(ledger.list_values(key.public_key).approver, approver.public_key)
+        self.assertIsNone(ledger.draft_transaction(writes, key))
+
+    def test_a_watch_resumes_and_follows_a_key_change_and_an_erasure_as_the_log_does(self) -> None:
+        ledger, key = self.ledger, self.new_author("Watched Office")
+
+        def caught_up(cursor: str | None) -> tuple[list[list[str]], str]:
+            changes = []
+            for change in ledger.watch(key.public_key, "shop/", cursor=cursor):
+                if change.event == "current":
+                    break
+                changes.append([change.event, *sorted(version.name or version.state for version in change.versions)])
+            return changes, change.cursor
+
+        writes = [cairn.Write(name, "valid", public=not name.startswith("case")) for name in ("shop/1", "other", "case/1", "case/2")]
+        secret = ledger.transaction(writes, key)["case/1"]
+        changes, cursor = caught_up(None)
+        self.assertEqual(changes, [["write", "shop/1", "withheld", "withheld"]])
+        new_key = cairn.Key.create(self.folder / "next.key")
+        self.decide("author-rekey", {"author": key.public_key, "public_key": new_key.public_key})
+        self.decide("body-erasure", {"values": f"{secret.entry_id}{secret.position:04x}", "legal_basis": "a request"}, (2,))
+        ledger.put("shop/1", "revoked", new_key, public=True)
+        self.assertEqual(caught_up(cursor)[0], [["key-change"], ["erasure", "erased"], ["write", "shop/1"]])
+        self.assertRaises(cairn.Usage, ledger.watch, key.public_key, cursor=cursor)
+
+        logged = [entry for entry in ledger.entries(secret.leaf_index) if "writes" in entry]
+        self.assertEqual([entry["author_id"] for entry in logged], [key.public_key] * 2)
+        self.assertCountEqual([write["state"] for write in logged[0]["writes"]], ["present", "present", "withheld", "erased"])
+
     def test_a_restricted_value_is_never_taken_for_absent(self) -> None:
         values = {"batch/1": "passed", "batch/2": "failed"}
         for is_new in (True, False):

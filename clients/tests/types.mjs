@@ -25,6 +25,10 @@ const admitted: boolean = gate.verify(makePass(await ledger.code("9f03")).text).
 const { version }: { version: number } = await ledger.put("licence/17", "valid", Key.create(), { public: true });
 const texts: (string | null)[] = (await ledger.history("3b6a", "licence/17")).versions.map(({ text }) => text);
 const listed: string[] = (await ledger.listValues("3b6a", { prefix: "licence/" })).values.map(({ name }) => name);
+const [{ position }] = await ledger.transaction([{ name: "a", value: "b", ifVersion: 0, public: true }], Key.create());
+for await (const { cursor, versions } of ledger.watch("3b6a", { prefix: "licence/" })) {
+  const change: [string, (string | null)[], number | null] = [cursor, versions.map(({ name }) => name), position];
+}
 const reason = (error: unknown): string => (error instanceof NotFound ? error.reason : state);
 
 // @ts-expect-error: the option has another name
