@@ -40,7 +40,7 @@ NOT_RECORDED = {"membership-restart", "named-value", "transaction"}
 #: The keys that a command may add to the facts of a proof, as docs/clients.md lists them.
 ADDED = {
     "proof verify": {"signers.*.name"},
-    "entry get": {"signers.*.name", "height", "timestamp_ms", "erased_by_leaf"},
+    "entry get": {"signers.*.name", "height", "timestamp_ms", "erased_by_leaf", "author_id"},
     "code status": set(),
     "evidence show": {"recorded_by_ms"},
     "lottery show": {

@@ -15,8 +15,8 @@ use crate::kv::refusals::refused;
 use crate::nodes::Backoff;
 
 impl Call<'_> {
-    /// Puts the values in one transaction. If every value has `if_version`, the ledger checks the versions, and the
-    /// register is read only after a conflict.
+    /// Puts the values in one transaction. If every value is public and has `if_version`, the ledger checks the
+    /// versions, and the register is read only after a conflict.
     pub async fn transact(&mut self) -> Result<Vec<Row>, Failure> {
         self.is_atomic = true;
         let expected: Option<Vec<Row>> = self
@@ -24,7 +24,9 @@ impl Call<'_> {
             .iter()
             .map(|write| write.as_expected().map(Row::new))
             .collect();
-        let Some(mut rows) = expected.filter(|_| self.approver.is_none()) else {
+        // Nodes store a rejected entry, so a repeated call would bring an erased value back to them.
+        let is_public = self.writes.iter().all(|write| write.put.is_public);
+        let Some(mut rows) = expected.filter(|_| is_public && self.approver.is_none()) else {
             return self.run().await;
         };
         self.check_supported()?;

@@ -109,6 +109,16 @@ fn a_transfer_is_one_entry_that_needs_no_read_and_is_recorded_once() {
 }
 
 #[test]
+fn a_repeated_transaction_stores_no_second_copy_of_a_restricted_value() {
+    let live = with_licence();
+    let mut puts = transfer("licence/102");
+    puts[1].is_public = false;
+    assert!(transaction(&live, &puts).unwrap()[1].is_new);
+    assert!(!transaction(&live, &puts).unwrap()[1].is_new);
+    assert_eq!(recorded_transactions(&live), [(2, true)]);
+}
+
+#[test]
 fn a_conflict_names_every_name_that_caused_it_and_is_not_retried() {
     let live = live();
     let names = Vec::from_iter((0..30).map(|number| format!("licence/{number}")));
