@@ -7,6 +7,8 @@ use anyhow::Context as _;
 use bytes::Bytes;
 use cairn_ledger::apps::health_codes::code;
 use cairn_ledger::apps::kv;
+use cairn_ledger::apps::kv::recorded::is_register_write;
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::engine::own_values;
 use cairn_ledger::hash::{self, Hash};
 use cairn_proto::http::Route;
@@ -29,6 +31,8 @@ pub struct Requests {
     member: u64,
     /// The ids of all entries.
     entries: Vec<Hash>,
+    /// The leaves of the entries that write to the register.
+    register_leaves: Vec<u64>,
     height: u64,
     lottery: String,
     applicants: u64,
@@ -54,6 +58,7 @@ impl Requests {
     ) -> anyhow::Result<Requests> {
         let mut node = load.author.connect(load.node.raft_id)?;
         let (mut entries, mut height) = (Vec::new(), 0);
+        let mut register_leaves = Vec::new();
         let mut request = v1::ListEntriesRequest {
             page_size: 1_000,
             without_bodies: true,
@@ -63,7 +68,11 @@ impl Requests {
             let page = node.list_entries(request.clone()).await?.into_inner();
             for entry in page.entries {
                 height = entry.height;
-                entries.push(hash::plain(&entry.entry.context("no entry")?.envelope));
+                let envelope = entry.entry.context("no entry")?.envelope;
+                if is_register_write(canonical::decode::<v1::Envelope>(&envelope)?.kind()) {
+                    register_leaves.push(entries.len() as u64);
+                }
+                entries.push(hash::plain(&envelope));
             }
             request.page_token = page.next_page_token;
             if request.page_token.is_empty() {
@@ -74,6 +83,7 @@ impl Requests {
             chain_id: load.author.chain.id,
             member: load.node.raft_id,
             entries,
+            register_leaves,
             height,
             lottery,
             applicants: applicants.into(),
@@ -124,10 +134,10 @@ impl Requests {
         })
     }
 
-    /// The request of an author for its own values, which are the last entries.
+    /// The request of an author for its own values: the first one of each of some entries.
     fn signed(&self, rng: &Rng) -> Map<String, Value> {
-        let own = |_| self.entries.len() as u64 - 1 - rng.below(self.codes.len() as u64);
-        let leaves = Vec::from_iter((0..BATCH).map(own));
+        let own = |_| rng.pick(&self.register_leaves).copied();
+        let leaves = Vec::from_iter((0..BATCH).filter_map(own));
         let locations = Vec::from_iter(leaves.iter().map(|leaf| (*leaf, 0)));
         let now = SystemTime::now().duration_since(UNIX_EPOCH);
         let at_ms = now.unwrap_or_default().as_millis() as u64;
