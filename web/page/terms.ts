@@ -88,6 +88,7 @@ export const cause = {
   "tier-numbers": ["名单用数字表示组别。请说明每个数字的含义。", "The list gives tiers by numbers. Say what they mean."],
   "tls-required": ["不公开的内容只通过加密连接（TLS）发送。请改用以 https:// 开头的服务器地址。", "Restricted values are sent only over TLS. Name a node whose address begins with https://."],
   "too-few-members-run": ["这项成员变更之后，在运行的成员机构太少。请先启动没有运行的服务器，或先准备这项变更。", "After this change of members, too few of them would run. Start those that are away, or prepare the change first."],
+  "transaction-malformed": ["事务中写入项的格式不对。请重新起草。", "The writes of the transaction are damaged. Draft it again."],
   "uncertified-tail-too-long": ["等待成员机构认证的记录太多。请稍后再试，并联系运维人员。", "Too much waits for the members' certificate. Try again later, and tell your operator."],
   "undecided": ["已经提交，但还不知道结果。请再试一次：同一条记录不会记两次。", "It was submitted, but the result is not known yet. Try again: the same entry is not recorded twice."],
   "usage": ["有一项填得不对，原因见下面。", "Something was not filled in correctly. The reason is below."],

@@ -202,9 +202,10 @@ impl JobRunner {
             stop: Notify::new(),
         });
         let running = job.clone();
-        let started = thread::Builder::new().spawn(move || {
+        let started = thread::Builder::new().stack_size(crate::STACK_BYTES).spawn(move || {
             let runtime = tokio::runtime::Builder::new_multi_thread()
                 .worker_threads(2)
+                .thread_stack_size(crate::STACK_BYTES)
                 .enable_all()
                 .build();
             let outcome = match runtime {

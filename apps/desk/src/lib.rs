@@ -53,6 +53,10 @@ use store::folder::{self, Folder};
 
 pub use options::Options;
 
+/// The stack of each thread that runs the desk. In an unoptimised build, its deepest pages need more than the default
+/// of 2 MiB.
+pub const STACK_BYTES: usize = 8 << 20;
+
 /// Runs the desk until nobody uses it. `open` opens a file in the user's browser; if the desk runs already
 /// for this folder, that is all that happens.
 pub async fn run(options: Options, open: impl Fn(&Path) + Send + Sync) -> Result<(), Failure> {

@@ -100,6 +100,7 @@ fn main() -> ExitCode {
     let from = global.passphrase_file.clone();
     key_file::ask_with(move |key| passphrase::of(key, from.as_deref()));
     let runtime = tokio::runtime::Builder::new_multi_thread()
+        .thread_stack_size(cairn_desk::STACK_BYTES)
         .enable_all()
         .build()
         .map_err(|error| Failure::failed(format!("cannot start: {error}")));

@@ -107,7 +107,7 @@ fn a_code_and_an_entry_have_the_facts_of_their_proofs_and_only_the_documented_ke
     ]));
     let entry = json(&node.args(&["entry", "get", &order]));
     assert_eq!(
-        without(&entry, &["height", "timestamp_ms"]),
+        without(&entry, &["author_id", "height", "timestamp_ms"]),
         facts(&scene, &file, 0)
     );
     assert_eq!(entry["signers"][0]["name"], "Health office");

@@ -192,31 +192,11 @@ impl<'a> Call<'a> {
                 (bytes + NAMED_VALUE_OVERHEAD) as u64 + allowance::ENTRY_OVERHEAD
             };
         }
-        let hour = system::now_ms() / HOUR_MS;
-        let used: Option<v1::AuthorHour> = self
+        let used = self
             .session
             .map_message(allowance::NAMESPACE, &self.author.0)
             .await?;
-        let used = used
-            .filter(|used| used.hour == hour)
-            .map_or(0, |used| used.recorded);
-        let left = MAX_RECORDED.saturating_sub(used);
-        if needed <= left {
-            return Ok(None);
-        }
-        let message = format!(
-            "the values need about {} MiB of the author's quota, which is {} MiB an hour, and {} MiB are left until \
-             {}. The real run would stop when the quota is spent, and has to be repeated in each hour until all \
-             values are put",
-            needed.div_ceil(1 << 20),
-            MAX_RECORDED >> 20,
-            left >> 20,
-            timestamp((hour + 1) * HOUR_MS),
-        );
-        Ok(Some(refused(
-            reject_reason(RejectReason::AllowanceSpent),
-            message,
-        )))
+        Ok(quota_failure(needed, used, system::now_ms() / HOUR_MS))
     }
 
     /// Waits until a node has a certificate from after the call began.
@@ -276,4 +256,46 @@ fn check(writes: &[Write]) -> Result<(), Failure> {
         }
     }
     Ok(())
+}
+
+/// The failure of values that count `needed` bytes in this `hour`, if the author has `used` too much for that.
+fn quota_failure(needed: u64, used: Option<v1::AuthorHour>, hour: u64) -> Option<Failure> {
+    let used = used
+        .filter(|used| used.hour == hour)
+        .map_or(0, |used| used.recorded);
+    let left = MAX_RECORDED.saturating_sub(used);
+    if needed <= left {
+        return None;
+    }
+    let message = format!(
+        "the values need about {} MiB of the author's quota, which is {} MiB an hour, and {} MiB are left until {}. \
+         The real run would stop when the quota is spent, and has to be repeated in each hour until all values are put",
+        needed.div_ceil(1 << 20),
+        MAX_RECORDED >> 20,
+        left >> 20,
+        timestamp((hour + 1) * HOUR_MS),
+    );
+    Some(refused(
+        reject_reason(RejectReason::AllowanceSpent),
+        message,
+    ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn values_have_to_fit_into_what_is_left_of_this_hours_quota() {
+        let used = v1::AuthorHour {
+            hour: 7,
+            recorded: MAX_RECORDED - 1_000,
+            rejected: 0,
+        };
+        assert!(quota_failure(1_000, Some(used), 7).is_none());
+        let failure = quota_failure(1_001, Some(used), 7).unwrap();
+        assert_eq!(failure.refused_for(), Some("ALLOWANCE_SPENT"));
+        assert!(quota_failure(MAX_RECORDED, Some(used), 8).is_none());
+        assert!(quota_failure(MAX_RECORDED + 1, None, 8).is_some());
+    }
 }

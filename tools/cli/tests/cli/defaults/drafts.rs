@@ -210,7 +210,7 @@ fn a_ledger_without_granters_takes_a_restricted_value_only_on_request() {
 
     ends_with(0, &live, "kv put licence/1 valid --public --key health.key");
     ends_with(0, &live, &format!("{put} --allow-unerasable"));
-    assert_eq!(live.kinds(), [EntryKind::NamedValue; 2]);
+    assert_eq!(live.kinds(), [EntryKind::Transaction; 2]);
 }
 
 #[test]

@@ -34,7 +34,7 @@ fn the_next_list_undoes_no_revocation_and_its_dry_run_ends_like_the_real_one() {
             "\"e\"",
         ],
     );
-    assert_eq!(live.kinds().len(), 7);
+    assert_eq!(live.value_count(), 7);
     let (result, error) = put_list(&live, june, &flags, 1);
     assert_eq!(
         outcomes(&result),
@@ -50,7 +50,7 @@ fn the_next_list_undoes_no_revocation_and_its_dry_run_ends_like_the_real_one() {
         json!([2, 1, 2, ["e"]])
     );
     has_all(&error, &["VERSION_CONFLICT"]);
-    assert_eq!(live.kinds().len(), 9);
+    assert_eq!(live.value_count(), 9);
 }
 
 #[test]

@@ -215,5 +215,5 @@ fn a_blank_after_each_comma_of_a_listing_changes_no_value() {
     has_all(&error, &["line 5", "quotation mark"]);
     let (result, _) = put_list(&live, &spaced, "--public --skip-lines 5", 0);
     assert_eq!(outcomes(&result), ["unchanged"; 3].join(" "));
-    assert_eq!(live.kinds().len(), 4);
+    assert_eq!(live.value_count(), 4);
 }

@@ -82,7 +82,7 @@ fn a_list_is_checked_first_and_each_name_is_decided_by_itself() {
         error.contains("1 of 3 values") && error.contains("is at version 2"),
         "{error}"
     );
-    assert_eq!(live.kinds().len(), 6);
+    assert_eq!(live.value_count(), 6);
 }
 
 #[test]
@@ -348,7 +348,8 @@ fn a_list_ends_after_one_timeout_if_its_last_entries_get_no_certificate() {
             ..Default::default()
         })
     }
-    let live = Live::of(Ledger::current());
+    // In edition 9, each value is an entry.
+    let live = Live::of(Ledger::of(chain("test", 9, now_ms())));
     (live.node).hook(|backend, request: v1::SubmitEntriesRequest| {
         match status(backend, &request.entry) {
             None => backend.submit_entries(request),

@@ -5,9 +5,10 @@ use cairn_client::kv::{self, PutOptions, Written};
 use cairn_client::session;
 use cairn_client::settings::Settings;
 use cairn_ledger::apps::kv::{NAMESPACE, name_hash};
+use cairn_ledger::data::map;
 use cairn_ledger::data::records::{self, Bodies};
-use cairn_ledger::data::{keyspace, map};
 
+use super::lists::printed;
 use super::*;
 use crate::fake::genesis::OFFICES;
 
@@ -157,7 +158,7 @@ fn a_licence_is_not_transferred_twice_although_it_has_the_wanted_value() {
         &live,
         &format!("--from {} --atomic --public", live.path("again.csv")),
     );
-    let error = fails(&live.args(&words(&line)), 1);
+    let (_, error) = printed(&live, &line, 1);
     assert!(
         error.contains("\"licence/2\" is at version 2, not at 1"),
         "{error}"
@@ -245,8 +246,9 @@ fn after_a_lost_race_a_list_is_repacked_without_the_loser() {
             response
         });
     let list = list_of(&live, 5, "valid");
-    let error = fails(
-        &live.args(&words(&put_line(&live, &format!("--from {list} --public")))),
+    let (_, error) = printed(
+        &live,
+        &put_line(&live, &format!("--from {list} --public")),
         1,
     );
     assert!(
@@ -269,38 +271,6 @@ fn a_ledger_before_edition_10_gets_single_entries_and_refuses_a_transaction() {
     let list = list_of(&live, 3, "valid");
     live.run(&words(&put_line(&live, &format!("--from {list} --public"))));
     assert_eq!(live.kinds(), [EntryKind::NamedValue; 3]);
-}
-
-#[test]
-fn a_dry_run_fails_if_the_list_needs_more_quota_than_is_left() {
-    let live = live();
-    let list = list_of(&live, 3, "valid");
-    let line = put_line(&live, &format!("--from {list} --public --dry-run"));
-    live.run(&words(&line));
-
-    live.node.change(|ledger| {
-        let used = v1::AuthorHour {
-            hour: now_ms() / HOUR,
-            recorded: (1 << 30) - 1_000,
-            rejected: 0,
-        };
-        // The next entry of the author reads this value, and so brings it under the map's root.
-        let key = keyspace::key(
-            keyspace::MAP_VALUE,
-            &[&map::map_key("allowance", &public(HEALTH)).0],
-        );
-        ledger.state.commit(vec![(
-            key,
-            cairn_ledger::encoding::canonical::encode(&used),
-        )]);
-        ledger.advance_to(now_ms());
-        record(ledger, "valid", 1);
-    });
-    let error = fails(&live.args(&words(&line)), 1);
-    assert!(
-        error.contains("quota") && error.contains("ALLOWANCE_SPENT"),
-        "{error}"
-    );
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use std::ops::Deref;
 
 use cairn_ledger::apps::lottery::roster::tag_key_commitment;
+use cairn_ledger::data::records::{self, Bodies};
 use cairn_ledger::encoding::canonical;
 use cairn_proto::v1;
 use serde_json::Value;
@@ -103,5 +104,27 @@ impl Live {
         let envelopes = self.node.ledger().envelopes().into_iter();
         let envelopes = envelopes.map(|bytes| canonical::decode::<v1::Envelope>(&bytes).unwrap());
         envelopes.map(|envelope| envelope.kind()).collect()
+    }
+
+    /// The number of values in the accepted transactions.
+    pub fn value_count(&self) -> usize {
+        let ledger = self.node.ledger();
+        let blocks = (1..=ledger.header().height).map(|height| {
+            records::read_block(&ledger.state, height, Bodies::All)
+                .unwrap()
+                .unwrap()
+        });
+        blocks
+            .flat_map(|block| {
+                block
+                    .proposal
+                    .unwrap()
+                    .entries
+                    .into_iter()
+                    .zip(block.outcomes)
+            })
+            .filter(|(_, outcome)| outcome.rejected == 0)
+            .map(|(entry, _)| entry.values.len())
+            .sum()
     }
 }
