@@ -102,7 +102,7 @@ function oneWrite(chainId: string, { signers: [key = ""] }: Entry, write: Write,
   const { name, nameHash, version = 0 } = write;
   const title = name === undefined ? t(`指纹 ${nameHash.slice(0, 8)}…`, `Hash ${nameHash.slice(0, 8)}…`) : h("a", { href: addressOf(chainId, key, name) }, quoted(visible(name)));
   const isErased = standing === "latest" && latest?.state === "erased";
-  const value = isErased ? h("p", null, t("这一版的内容已被清除。", "The content of this version was erased.")) : valueOf(write);
+  const value = isErased ? h("p", null, t("这一版的内容已被清除。", "The content of this version was erased.")) : shownContent(write);
   return h(
     "section",
     { class: "write" },
@@ -112,7 +112,7 @@ function oneWrite(chainId: string, { signers: [key = ""] }: Entry, write: Write,
   );
 }
 
-function valueOf({ value, isPublic }: Write): HTMLElement {
+function shownContent({ value, isPublic }: Write): HTMLElement {
   if (value) return shownValue(value);
   const words = isPublic
     ? t("这个文件里没有名称和内容。", "This file does not have the name and the value.")
@@ -130,7 +130,7 @@ export function transactionContent(writes: Write[]): Child {
   const facts: [string, Child][] = [
     [t("名称", "Name"), write.name !== undefined && visible(write.name)],
     [t("版本", "Version"), count(write.version ?? 0)],
-    [t("内容", "Value"), valueOf(write)],
+    [t("内容", "Value"), shownContent(write)],
   ];
   return terms(facts.filter(([, fact]) => fact));
 }
