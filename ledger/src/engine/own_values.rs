@@ -14,7 +14,7 @@ use crate::apps::kv::prove::PAGE_BYTES;
 use crate::crypto::ed25519;
 use crate::data::inbox::{CLOCK_TOLERANCE_MS, InboxError};
 use crate::data::map;
-use crate::data::records::{self, Bodies, values};
+use crate::data::records::{self, Bodies, served_values};
 use crate::data::state::{StateError, StateRead};
 use crate::entry::{NotSigned, Signer};
 use crate::hash::Hash;
@@ -136,7 +136,7 @@ fn value_for(
             Ok(records::signed_entry(state, leaf, Bodies::All)?.map(|entry| entry.body))
         }
         (EntryKind::Transaction, Ok(position)) if has_signed => {
-            values::unless_erased(state, leaf, position)
+            served_values::unless_erased(state, leaf, position)
         }
         _ => Ok(None),
     }

@@ -1,10 +1,11 @@
 //! The records that blocks write into the state, and functions to read them: tip, blocks, entries
 //! and outcomes. `prove` makes the inclusion proofs of entries, `scan` reads many entries, `values` has the records
-//! of transactions, and `erased` says which bodies and values are erased.
+//! of transactions, `erased` says which bodies and values are erased, and `served_values` reads the others.
 
 pub mod erased;
 mod prove;
 mod scan;
+pub(crate) mod served_values;
 pub(crate) mod values;
 
 pub use prove::{prove_entries, prove_entry};
@@ -223,7 +224,7 @@ fn with_bodies(
         let entry = &mut entries[at];
         entry.body = body.ok_or_else(|| corrupt(&entry_at(place), "no body"))?;
         if kind == v1::EntryKind::Transaction {
-            entry.values = values::read_all(state, place, entry, bodies)?;
+            entry.values = served_values::read_all(state, place, entry, bodies)?;
         }
     }
     Ok(entries)
