@@ -383,8 +383,8 @@ export class Ledger {
 
   /**
    * Writes up to 1,000 names in one entry, or none of them. Throws `Refused` with the reason "VERSION_CONFLICT" if an `ifVersion`
-   * is out of date, or another value came first. The error has the `names` that caused the conflict. If the register has all
-   * values already, nothing is recorded, so it is safe to repeat a call after `Unknown`. Needs edition 10.
+   * is out of date, or another value came first. The error has the `names` that caused the conflict. If this transaction is
+   * recorded already, nothing is recorded again, so it is safe to repeat a call after `Unknown`. Needs edition 10.
    */
   transaction(writes: TransactionWrite[], key: Key, options: TransactionOptions = {}): Promise<Written[]> {
     return transaction(this.#connection, writes, key, options);

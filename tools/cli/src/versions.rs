@@ -72,9 +72,7 @@ pub fn row(version: &Version) -> (String, String) {
 pub fn value(content: &Content) -> String {
     match content {
         Content::Present(bytes) => present_value(bytes),
-        Content::Withheld => {
-            "withheld: it is restricted to its author, auditors and operators".to_owned()
-        }
+        Content::Withheld => "withheld: it is restricted".to_owned(),
         Content::Erased(leaf) => format!("erased, by leaf {leaf}"),
     }
 }

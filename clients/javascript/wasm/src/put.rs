@@ -211,12 +211,13 @@ impl PutCall {
         Ok(())
     }
 
-    /// Decides a transaction as a whole, after all of its values were compared. Unless the register has all values
-    /// already, each value is either written or a conflict.
+    /// Decides a transaction as a whole, after all of its values were compared. Unless the call is a
+    /// repetition, each value is either written or a conflict.
     #[wasm_bindgen(js_name = decideTransaction)]
     pub fn decide_transaction(&mut self) {
-        let decisions = || self.rows.iter().filter_map(|row| row.decision.as_ref());
-        if decisions().all(|decision| decision.outcome.is_passed_over()) {
+        let writes = Vec::from_iter(self.rows.iter().map(|row| row.write.clone()));
+        let decisions = self.rows.iter().filter_map(|row| row.decision.as_ref());
+        if decide::is_repetition(&writes, decisions) {
             return;
         }
         for row in self.rows.iter_mut().filter(|row| row.lost_version > 0) {
@@ -224,7 +225,6 @@ impl PutCall {
                 row.write.lose_transaction(decision, row.lost_version);
             }
         }
-        let writes = Vec::from_iter(self.rows.iter().map(|row| row.write.clone()));
         let decisions = self.rows.iter_mut().filter_map(|row| row.decision.as_mut());
         decide::join(&writes, decisions);
     }

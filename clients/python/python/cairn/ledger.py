@@ -274,8 +274,8 @@ class Ledger:
     ) -> dict[str, Written]:
         """Writes up to 1,000 names in one entry, or none of them. The ledger needs edition 10.
 
-        `public` applies to the writes that do not have their own. If the register has all values already, nothing is
-        recorded, so it is safe to repeat a call after `Unknown`.
+        `public` applies to the writes that do not have their own. If this transaction is recorded already, nothing is
+        recorded again, so it is safe to repeat a call after `Unknown`.
 
         Raises `Refused` like `put`. After "VERSION_CONFLICT", the error has all `names` that caused the conflict.
         """

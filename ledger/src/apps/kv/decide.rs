@@ -1,6 +1,7 @@
 //! Decides what a write does, from the proven latest version of its name. All clients ask [`Write::decide`].
 
 use std::cmp::Ordering;
+use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use cairn_proto::v1;
@@ -9,7 +10,7 @@ use super::{Put, Writer};
 use crate::data::transaction::MAX_WRITES;
 use crate::encoding::visible;
 use crate::entry::NotSigned;
-use crate::hash;
+use crate::hash::{self, Hash};
 
 /// The most rows that an error names.
 const MAX_NAMED: usize = 10;
@@ -174,17 +175,41 @@ fn listed(remarks: &[String], most: usize) -> String {
     }
 }
 
+/// Whether the register has the result of this transaction already, so that the call succeeds without an entry.
+///
+/// Every value must be there. If an expected version is out of date, the transaction itself must have been recorded
+/// before: one entry has written all the names that the transaction would have written.
+pub fn is_repetition<'a>(
+    writes: &[Write],
+    decisions: impl IntoIterator<Item = &'a Decision>,
+) -> bool {
+    let mut has_stale_version = false;
+    let mut entry_ids = BTreeSet::new();
+    for (write, decision) in writes.iter().zip(decisions) {
+        if !decision.outcome.is_passed_over() {
+            return false;
+        }
+        if !matches!(decision.outcome, Outcome::Unchanged | Outcome::Erased) {
+            continue;
+        }
+        let expected = write.expected_version();
+        let is_stale = expected.is_some_and(|expected| expected != decision.version);
+        has_stale_version |= is_stale;
+        if is_stale || (expected.is_none() && write.basis == Basis::Any) {
+            entry_ids.insert(decision.latest_entry_id);
+        }
+    }
+    !has_stale_version || entry_ids.len() == 1
+}
+
 /// Turns the decisions about single `writes` into those of one transaction.
 ///
 /// By itself, a write whose value is there already succeeds, even if its expected version is out of date. In a
-/// transaction that holds only if all values are there. Otherwise a second transfer of a licence would find the old
+/// transaction that holds only for [a repetition](is_repetition). Otherwise a second transfer of a licence would find the old
 /// licence "transferred" by the first, and create another new one.
 pub fn join<'a>(writes: &[Write], decisions: impl IntoIterator<Item = &'a mut Decision>) {
     let decisions = Vec::from_iter(decisions);
-    if decisions
-        .iter()
-        .all(|decision| decision.outcome.is_passed_over())
-    {
+    if is_repetition(writes, decisions.iter().map(|decision| &**decision)) {
         return;
     }
     for (write, decision) in writes.iter().zip(decisions) {
@@ -205,6 +230,8 @@ pub struct Decision {
     pub is_final: bool,
     /// Why the value is not put.
     pub remark: Option<String>,
+    /// The entry of the latest version, if the value was compared with one.
+    pub latest_entry_id: Option<Hash>,
 }
 
 impl From<Put> for Write {
@@ -257,6 +284,9 @@ impl Write {
             version,
             is_final: !is_dropped || self.put.if_version.is_some() || seen.is_from_after_start,
             remark: self.remark(outcome, seen.latest, earlier),
+            latest_entry_id: seen
+                .latest
+                .and_then(|latest| Hash::from_slice(&latest.state.entry_id)),
         })
     }
 
@@ -272,6 +302,7 @@ impl Write {
             version: latest.saturating_add(1),
             is_final: true,
             remark: None,
+            latest_entry_id: None,
         })
     }
 
@@ -293,6 +324,7 @@ impl Write {
                     version: latest + 1,
                     is_final: true,
                     remark: None,
+                    latest_entry_id: decision.latest_entry_id,
                 };
                 return;
             }
@@ -315,6 +347,7 @@ impl Write {
             version: 0,
             is_final: true,
             remark: Some(format!("\"{}\" {remark}", visible::escape(&self.put.name))),
+            latest_entry_id: None,
         }
     }
 

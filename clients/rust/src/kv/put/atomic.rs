@@ -1,6 +1,6 @@
 //! Records the values of a call in exactly one transaction, or drafts it for the author's approver.
 
-use cairn_ledger::apps::kv::decide::{self, Outcome};
+use cairn_ledger::apps::kv::decide;
 use cairn_ledger::apps::kv::{self, Prepared};
 use cairn_ledger::data::transaction::MAX_WRITES;
 use cairn_ledger::entry::again::lifetime_ms;
@@ -121,13 +121,7 @@ impl Call<'_> {
     ) -> Result<Vec<Row>, Failure> {
         let open = Vec::from_iter(submitted.iter().map(|due| (due.at, 0)));
         self.compare(&open, 0, |(at, row)| rows[at] = row).await?;
-        let is_repetition = submitted.iter().all(|due| {
-            matches!(
-                rows[due.at].decision.outcome,
-                Outcome::Unchanged | Outcome::Erased
-            )
-        });
-        if is_repetition {
+        if decide::is_repetition(self.writes, rows.iter().map(|row| &row.decision)) {
             return Ok(rows);
         }
         let is_free = |row: &Row, due: &Due| row.is_due() && row.decision.version == due.version;

@@ -151,8 +151,10 @@ fn table(version: &Version) -> Vec<(String, String)> {
             "readers",
             if version.is_public {
                 "everybody"
-            } else {
+            } else if state.approved_by.is_empty() {
                 "its author, auditors and operators"
+            } else {
+                "its author and its approver, auditors and operators"
             },
         ),
         line("commitment", hex::encode(&state.commitment)),

@@ -172,6 +172,30 @@ fn a_licence_is_not_transferred_twice_although_it_has_the_wanted_value() {
 }
 
 #[test]
+fn values_that_different_entries_have_written_are_not_a_repeated_transfer() {
+    let live = with_licence();
+    transaction(&live, &transfer("licence/102")).unwrap();
+    transaction(&live, &[public_put("licence/103", "valid", Some(0))]).unwrap();
+    let failure = transaction(&live, &transfer("licence/103")).unwrap_err();
+    assert_eq!(failure.conflicting_names(), ["licence/2", "licence/103"]);
+
+    let line = |new_name: &str| {
+        let list = format!("name,value,if_version\nlicence/2,transferred,1\n{new_name},valid,0\n");
+        put_line(
+            &live,
+            &format!(
+                "--from {} --atomic --public",
+                live.write("again.csv", &list)
+            ),
+        )
+    };
+    let (_, error) = printed(&live, &line("licence/103"), 1);
+    assert!(error.contains("VERSION_CONFLICT"), "{error}");
+    let (result, _) = printed(&live, &line("licence/102"), 0);
+    assert_eq!(result["unchanged"], 2);
+}
+
+#[test]
 fn a_transaction_also_writes_a_value_that_is_there_unless_all_are() {
     let live = with_licence();
     let puts = [
