@@ -34,7 +34,51 @@ class Answer:
         return fields
 
 
-class Http(LedgerTest):
+class HttpTest(LedgerTest):
+    @classmethod
+    def ask(cls, verb: str, address: str, body: bytes | dict[str, Any] | None = None, **headers: str) -> Answer:
+        """Sends one request to an address below /api/v1/."""
+        connection = HTTPConnection(cls.nodes[0], timeout=PATIENCE_S)
+        try:
+            return cls.ask_on(connection, verb, address, body, **headers)
+        finally:
+            connection.close()
+
+    @staticmethod
+    def ask_on(
+        connection: HTTPConnection,
+        verb: str,
+        address: str,
+        body: bytes | dict[str, Any] | None = None,
+        **headers: str,
+    ) -> Answer:
+        content = json.dumps(body) if isinstance(body, dict) else body
+        sent = {name.replace("_", "-"): value for name, value in headers.items()}
+        response, received = request(connection, verb, f"/api/v1/{address}", content, sent)
+        return Answer(response.status, response.headers, received)
+
+
+class LargePages(HttpTest):
+    up_flags = ("--nodes", "1")
+
+    def test_a_page_of_large_transactions_has_all_writes(self) -> None:
+        key = cairn.Key.read(self.key("registrar"))
+        # One page has more values than a response in JSON may have.
+        written = self.connect(self.nodes[:1]).put_many(dict.fromkeys(map(str, range(32_000)), "x"), key, public=True)
+        leaves = sorted({version.leaf_index for version in written.values()})
+        names: list[str] = []
+        start = leaves[0]
+        while start <= leaves[-1]:
+            page = self.ask("GET", f"entries?page_size=1000&start_leaf={start}").fields
+            names += [write["name"] for entry in page["entries"] for write in entry["writes"]]
+            start = page["next_leaf"]
+        self.assertCountEqual(names, written)
+        batch = self.ask("POST", "leaves/entries", {"leaf_indexes": leaves}).fields["entries"]
+        self.assertEqual({len(entry["writes"]) for entry in batch}, {1_000})
+        self.assertEqual([entry["leaf_index"] for entry in batch], leaves[: len(batch)])
+
+
+class Http(HttpTest):
     @classmethod
     def setUpClass(cls) -> None:
         super().setUpClass()
@@ -70,28 +114,6 @@ class Http(LedgerTest):
         }
         organiser, notary = (cairn.Key.read(cls.key(name)) for name in ("organiser", "author-1"))
         cls.lottery = cls.ledger.record("lottery-open", rules, organiser, approvers=[notary])
-
-    @classmethod
-    def ask(cls, verb: str, address: str, body: bytes | dict[str, Any] | None = None, **headers: str) -> Answer:
-        """Sends one request to an address below /api/v1/."""
-        connection = HTTPConnection(cls.nodes[0], timeout=PATIENCE_S)
-        try:
-            return cls.ask_on(connection, verb, address, body, **headers)
-        finally:
-            connection.close()
-
-    @staticmethod
-    def ask_on(
-        connection: HTTPConnection,
-        verb: str,
-        address: str,
-        body: bytes | dict[str, Any] | None = None,
-        **headers: str,
-    ) -> Answer:
-        content = json.dumps(body) if isinstance(body, dict) else body
-        sent = {name.replace("_", "-"): value for name, value in headers.items()}
-        response, received = request(connection, verb, f"/api/v1/{address}", content, sent)
-        return Answer(response.status, response.headers, received)
 
     def assert_error(self, answer: Answer, status: int, reason: str, named: str = "") -> None:
         self.assertEqual((answer.status, answer.fields["reason"]), (status, reason), answer.body)
@@ -167,21 +189,6 @@ class Http(LedgerTest):
                     absent = {"ListVersions": {"page"}, "GetReceipt": {"named_value", "transaction", "writes"}}.get(name, set())
                     # Only the error of a rejected entry has its status.
                     self.assertEqual(set(answer.fields), set(fields) - ({"status"} if reason else absent))
-
-    def test_a_page_of_large_transactions_has_all_writes(self) -> None:
-        key = cairn.Key.read(self.key("registrar"))
-        # One page has more values than a response in JSON may have.
-        written = self.ledger.put_many(dict.fromkeys(map(str, range(32_000)), "x"), key, public=True)
-        leaves = sorted({version.leaf_index for version in written.values()})
-        names: list[str] = []
-        start = leaves[0]
-        while start <= leaves[-1]:
-            page = self.ask("GET", f"entries?page_size=1000&start_leaf={start}").fields
-            names += [write["name"] for entry in page["entries"] for write in entry["writes"]]
-            start = page["next_leaf"]
-        self.assertCountEqual(names, written)
-        batch = self.ask("POST", "leaves/entries", {"leaf_indexes": leaves}).fields["entries"]
-        self.assertEqual({len(entry["writes"]) for entry in batch}, {1_000})
 
     def test_proofs_can_be_verified_without_the_node(self) -> None:
         document, restricted, lottery = self.document, self.restricted, self.lottery

@@ -260,7 +260,11 @@ impl<'a> Known<'a> {
                         None => None,
                     };
                     if let Some(object) = object {
-                        kind = json!({ "anyOf": [object, kind] });
+                        let one = match field.label() {
+                            Label::Repeated => &mut kind["items"],
+                            _ => &mut kind,
+                        };
+                        *one = json!({ "anyOf": [object, one.take()] });
                     }
                 }
                 kind["description"] = doc.as_str().into();

@@ -109,7 +109,7 @@ pub async fn read_withheld(
         Ok::<_, Failure>(())
     };
     let withheld = writes.iter_mut().filter(|write| replaces_withheld(write));
-    let reads = Vec::from_iter(withheld.map(|write| read(write)));
+    let reads = Vec::from_iter(withheld.map(read));
     stream::iter(reads)
         .buffer_unordered(IN_FLIGHT)
         .try_collect()

@@ -130,8 +130,8 @@ impl HttpApi {
     }
 }
 
-/// A message as JSON with a limited number of values. A page of entries that has more is shortened; in
-/// other answers, and in a page of one entry, bodies become hex digits.
+/// A message as JSON with a limited number of values. A page or a batch of entries that has more is shortened; in
+/// other answers, and for a single entry, bodies become hex digits.
 fn within(
     most: usize,
     schema: &Schema,
@@ -147,9 +147,14 @@ fn within(
     }
 }
 
-/// The first half of a page of entries, as a page that continues with the second. `None` if this is no
-/// such page, or has only one entry.
+/// The first half of a batch of entries, or of a page, which then continues with the second half. `None` if the
+/// message is neither, or has only one entry.
 fn first_half(schema: &Schema, message: &[u8]) -> Option<Vec<u8>> {
+    if std::ptr::eq(schema, v1::BatchGetEntriesResponse::schema()) {
+        let mut batch = v1::BatchGetEntriesResponse::decode(message).ok()?;
+        batch.entries.truncate(batch.entries.len() / 2);
+        return (!batch.entries.is_empty()).then(|| batch.encode_to_vec());
+    }
     let is_page = std::ptr::eq(schema, v1::ListEntriesResponse::schema());
     let mut page = v1::ListEntriesResponse::decode(is_page.then_some(message)?).ok()?;
     let kept = Some(page.entries.len() / 2).filter(|kept| *kept > 0)?;

@@ -78,6 +78,11 @@ fn recorded_transactions(live: &Live) -> Vec<(usize, bool)> {
     found
 }
 
+/// The error of a command that fails, and may print the outcomes of its rows.
+fn error_of(live: &Live, line: &str) -> String {
+    stderr_of(&cairn(&live.args(&words(line))).assert().code(1))
+}
+
 fn with_licence() -> Live {
     let live = live();
     live.node
@@ -158,7 +163,7 @@ fn a_licence_is_not_transferred_twice_although_it_has_the_wanted_value() {
         &live,
         &format!("--from {} --atomic --public", live.path("again.csv")),
     );
-    let (_, error) = printed(&live, &line, 1);
+    let error = error_of(&live, &line);
     assert!(
         error.contains("\"licence/2\" is at version 2, not at 1"),
         "{error}"
@@ -270,11 +275,7 @@ fn after_a_lost_race_a_list_is_repacked_without_the_loser() {
             response
         });
     let list = list_of(&live, 5, "valid");
-    let (_, error) = printed(
-        &live,
-        &put_line(&live, &format!("--from {list} --public")),
-        1,
-    );
+    let error = error_of(&live, &put_line(&live, &format!("--from {list} --public")));
     assert!(
         error.contains("1 of 5 values were not put, and the others are recorded: \"licence/3\""),
         "{error}"

@@ -93,7 +93,7 @@ fn erase_entries(ctx: &mut Ctx<'_, '_>, given: &v1::BodyErasure) -> Result<(), R
     let value_ids = Vec::from_iter(ValueId::listed_in(given));
     let count = ids.len() + value_ids.len();
     require_field(
-        given.values.len() % ValueId::LEN == 0 && value_ids.is_sorted_by(|a, b| a < b),
+        given.values.len().is_multiple_of(ValueId::LEN) && value_ids.is_sorted_by(|a, b| a < b),
         "values: 34 bytes each, ascending",
     )?;
     require_field(
