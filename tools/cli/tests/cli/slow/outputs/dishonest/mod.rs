@@ -34,6 +34,10 @@ const NOT_WALKED: &[(&str, &str)] = &[
         "clients ask for the same proof with GetMapProof",
     ),
     (
+        "ListNames",
+        "a listing says how many indexes have responded: see kv/names.rs",
+    ),
+    (
         "StreamState",
         "it is asked only after an erasure: see monitor/",
     ),
