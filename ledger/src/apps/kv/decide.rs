@@ -205,8 +205,8 @@ pub fn is_repetition<'a>(
 /// Turns the decisions about single `writes` into those of one transaction.
 ///
 /// By itself, a write whose value is there already succeeds, even if its expected version is out of date. In a
-/// transaction that holds only for [a repetition](is_repetition). Otherwise a second transfer of a licence would find the old
-/// licence "transferred" by the first, and create another new one.
+/// transaction that holds only for [a repetition](is_repetition). Otherwise a second transfer of a licence would find
+/// the old licence "transferred" by the first, and create another new one.
 pub fn join<'a>(writes: &[Write], decisions: impl IntoIterator<Item = &'a mut Decision>) {
     let decisions = Vec::from_iter(decisions);
     if is_repetition(writes, decisions.iter().map(|decision| &**decision)) {

@@ -130,8 +130,8 @@ impl HttpApi {
     }
 }
 
-/// A message as JSON with a limited number of values. A page or a batch of entries that has more is shortened; in
-/// other answers, and for a single entry, bodies become hex digits.
+/// A message as JSON with a limited number of values. A page or a batch of entries that has more is shortened.
+/// In other answers, and for a single entry, bodies become hex digits.
 fn within(
     most: usize,
     schema: &Schema,

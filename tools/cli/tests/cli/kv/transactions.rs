@@ -190,7 +190,7 @@ fn values_that_different_entries_have_written_are_not_a_repeated_transfer() {
             &live,
             &format!(
                 "--from {} --atomic --public",
-                live.write("again.csv", &list)
+                live.write("again.csv", list)
             ),
         )
     };
