@@ -78,6 +78,11 @@ fn recorded_transactions(live: &Live) -> Vec<(usize, bool)> {
     found
 }
 
+/// The error of a command that fails, and may print the outcomes of its rows.
+fn error_of(live: &Live, line: &str) -> String {
+    stderr_of(&cairn(&live.args(&words(line))).assert().code(1))
+}
+
 fn with_licence() -> Live {
     let live = live();
     live.node
@@ -158,7 +163,7 @@ fn a_licence_is_not_transferred_twice_although_it_has_the_wanted_value() {
         &live,
         &format!("--from {} --atomic --public", live.path("again.csv")),
     );
-    let (_, error) = printed(&live, &line, 1);
+    let error = error_of(&live, &line);
     assert!(
         error.contains("\"licence/2\" is at version 2, not at 1"),
         "{error}"
@@ -169,6 +174,30 @@ fn a_licence_is_not_transferred_twice_although_it_has_the_wanted_value() {
     );
     // The CLI has compared first, and so has used no quota.
     assert_eq!(recorded_transactions(&live), [(2, true), (2, false)]);
+}
+
+#[test]
+fn values_that_different_entries_have_written_are_not_a_repeated_transfer() {
+    let live = with_licence();
+    transaction(&live, &transfer("licence/102")).unwrap();
+    transaction(&live, &[public_put("licence/103", "valid", Some(0))]).unwrap();
+    let failure = transaction(&live, &transfer("licence/103")).unwrap_err();
+    assert_eq!(failure.conflicting_names(), ["licence/2", "licence/103"]);
+
+    let line = |new_name: &str| {
+        let list = format!("name,value,if_version\nlicence/2,transferred,1\n{new_name},valid,0\n");
+        put_line(
+            &live,
+            &format!(
+                "--from {} --atomic --public",
+                live.write("again.csv", list)
+            ),
+        )
+    };
+    let (_, error) = printed(&live, &line("licence/103"), 1);
+    assert!(error.contains("VERSION_CONFLICT"), "{error}");
+    let (result, _) = printed(&live, &line("licence/102"), 0);
+    assert_eq!(result["unchanged"], 2);
 }
 
 #[test]
@@ -246,11 +275,7 @@ fn after_a_lost_race_a_list_is_repacked_without_the_loser() {
             response
         });
     let list = list_of(&live, 5, "valid");
-    let (_, error) = printed(
-        &live,
-        &put_line(&live, &format!("--from {list} --public")),
-        1,
-    );
+    let error = error_of(&live, &put_line(&live, &format!("--from {list} --public")));
     assert!(
         error.contains("1 of 5 values were not put, and the others are recorded: \"licence/3\""),
         "{error}"
