@@ -2,2606 +2,422 @@
 
 /// The group `cause` of the table.
 pub static CAUSE: Group = Group(&[
-    (
-        "attempt-not-found",
-        Bilingual {
-            zh: "没有进行过这一次摇号。",
-            en: "The lottery has no such attempt.",
-        },
-    ),
-    (
-        "block-not-found",
-        Bilingual {
-            zh: "服务器上还没有这部分已认证的账本。",
-            en: "The node has no such certified block, or not yet.",
-        },
-    ),
-    (
-        "body-erased",
-        Bilingual {
-            zh: "内容已经清除。",
-            en: "The content was erased.",
-        },
-    ),
-    (
-        "body-mismatch",
-        Bilingual {
-            zh: "内容与签名时的不一致。请重新起草。",
-            en: "The content is not what was signed. Draft it again.",
-        },
-    ),
-    (
-        "body-withheld",
-        Bilingual {
-            zh: "内容不公开，服务器不提供。",
-            en: "The content is restricted, and the node does not show it.",
-        },
-    ),
-    (
-        "certificate-invalid",
-        Bilingual {
-            zh: "证书已过期，或与服务器地址不符。请联系运维人员。",
-            en: "A certificate has expired, or is for another name. Tell your operator.",
-        },
-    ),
-    (
-        "certificate-untrusted",
-        Bilingual {
-            zh: "服务器的证书不受信任。请向运维人员索取根证书。",
-            en: "The node's certificate is not trusted. Ask your operator for the certificate of its authority.",
-        },
-    ),
-    (
-        "changes-not-kept",
-        Bilingual {
-            zh: "服务器已不再保留这些变更。只读副本会重新复制全部数据。",
-            en: "The node no longer has these changes. The replica copies all data again.",
-        },
-    ),
-    (
-        "deadline-exceeded",
-        Bilingual {
-            zh: "没有及时得到回答，结果不明。请再试一次。",
-            en: "No answer came in time, so the result is unknown. Try again.",
-        },
-    ),
-    (
-        "encoding-invalid",
-        Bilingual {
-            zh: "文件不是这种编码的有效文本。请另存为 UTF-8 或 Excel 工作簿。",
-            en: "The file is not valid text in this encoding. Save it as UTF-8, or as a workbook.",
-        },
-    ),
-    (
-        "entry-invalid",
-        Bilingual {
-            zh: "各服务器对这条记录的判断不一致。请联系运维人员。",
-            en: "The nodes disagree about this entry. Tell your operator.",
-        },
-    ),
-    (
-        "entry-not-found",
-        Bilingual {
-            zh: "服务器上还没有这条已认证的记录。",
-            en: "The node has no such certified entry, or not yet.",
-        },
-    ),
-    (
-        "entry-too-large",
-        Bilingual {
-            zh: "记录太大。请分成几条。",
-            en: "The entry is too large. Split it.",
-        },
-    ),
-    (
-        "envelope-field",
-        Bilingual {
-            zh: "记录的格式不对。请重新起草。",
-            en: "The entry is damaged. Draft it again.",
-        },
-    ),
-    (
-        "envelope-not-canonical",
-        Bilingual {
-            zh: "记录的格式不对。请重新起草。",
-            en: "The entry is damaged. Draft it again.",
-        },
-    ),
-    (
-        "erasure-pending",
-        Bilingual {
-            zh: "服务器还在从磁盘上删除已清除的内容。请稍后再试。",
-            en: "The node is still removing erased content from its disk. Try again later.",
-        },
-    ),
-    (
-        "failed",
-        Bilingual {
-            zh: "这一步没有完成，原因见下面。",
-            en: "This step was not completed. The reason is below.",
-        },
-    ),
-    (
-        "field-invalid",
-        Bilingual {
-            zh: "服务器不接受请求中的一项内容。",
-            en: "The node does not accept a value in the request.",
-        },
-    ),
-    (
-        "fork",
-        Bilingual {
-            zh: "成员机构签署了两份互相矛盾的账本。请停止操作，立即联系运维人员。",
-            en: "Members have signed two ledgers that contradict each other. Stop, and tell your operator at once.",
-        },
-    ),
-    (
-        "history-changed",
-        Bilingual {
-            zh: "服务器现在的账本里缺少一个已经认证的区块。请停止操作，立即联系运维人员。",
-            en: "A certified block is not part of the ledger that nodes show now. Stop, and tell your operator at once.",
-        },
-    ),
-    (
-        "inbox-full",
-        Bilingual {
-            zh: "服务器上的收件箱已没有本单位的空间。请保存文件，用邮件发送。",
-            en: "The inbox at the nodes has no room for this office. Save the file, and send it by mail.",
-        },
-    ),
-    (
-        "incomplete",
-        Bilingual {
-            zh: "这一步只完成了一部分，其余没有完成。详见下面。",
-            en: "A part of this step is done, and the rest is not. The details are below.",
-        },
-    ),
-    (
-        "index-not-ready",
-        Bilingual {
-            zh: "服务器还在建立记录的索引。",
-            en: "The node is still building its index of entries.",
-        },
-    ),
-    (
-        "initialize-rejected",
-        Bilingual {
-            zh: "集群已经建立，或无法建立。",
-            en: "The cluster is formed already, or cannot be.",
-        },
-    ),
-    (
-        "invalid-proof",
-        Bilingual {
-            zh: "服务器的回答没有通过核对，请不要相信它。请联系运维人员。",
-            en: "A node's answer did not pass verification. Do not trust it, and tell your operator.",
-        },
-    ),
-    (
-        "leader-unreachable",
-        Bilingual {
-            zh: "主持账本的服务器没有回答。请再试一次：同一条记录不会记两次。",
-            en: "The leader did not answer. Try again: the same entry is not recorded twice.",
-        },
-    ),
-    (
-        "lines-doubtful",
-        Bilingual {
-            zh: "有几行不能确定是不是申请人。请确认或删掉它们。",
-            en: "It is not clear whether some lines name people. Confirm or delete them.",
-        },
-    ),
-    (
-        "lottery-not-found",
-        Bilingual {
-            zh: "没有这次摇号。",
-            en: "There is no such lottery.",
-        },
-    ),
-    (
-        "members-only",
-        Bilingual {
-            zh: "这个服务器是只读副本，无法处理这个请求。请改用成员机构服务器的地址。",
-            en: "This node is a read replica, and cannot answer this. Use the address of a member's node.",
-        },
-    ),
-    (
-        "message-invalid",
-        Bilingual {
-            zh: "服务器不接受这条消息。请保存文件，用邮件发送。",
-            en: "The node does not accept this message. Save the file, and send it by mail.",
-        },
-    ),
-    (
-        "message-not-stored",
-        Bilingual {
-            zh: "服务器无法保存消息。请改用其他服务器，并联系运维人员。",
-            en: "The node cannot store messages. Use another one, and tell your operator.",
-        },
-    ),
-    (
-        "message-replaced",
-        Bilingual {
-            zh: "本单位已就同一件事发过一条更晚的消息。请检查这台电脑的时间。",
-            en: "This office has sent a later message about the same thing. Check this computer's clock.",
-        },
-    ),
-    (
-        "message-time-wrong",
-        Bilingual {
-            zh: "这台电脑的时间与服务器相差五分钟以上。请校准时间。",
-            en: "This computer's clock is more than five minutes from the node's. Set it.",
-        },
-    ),
-    (
-        "message-too-large",
-        Bilingual {
-            zh: "内容太大，不能通过服务器发送。请保存文件，用邮件发送。",
-            en: "This is too large for the inbox. Save the file, and send it by mail.",
-        },
-    ),
-    (
-        "method-restricted",
-        Bilingual {
-            zh: "服务器不在这个地址回答这种请求。请联系运维人员。",
-            en: "The node does not answer this request at this address. Ask your operator.",
-        },
-    ),
-    (
-        "method-unknown",
-        Bilingual {
-            zh: "服务器不认识这个请求，它的版本可能较旧。",
-            en: "The node does not know this request. It may have an older version.",
-        },
-    ),
-    (
-        "must-be-public",
-        Bilingual {
-            zh: "任何人核对摇号都需要这条记录，所以它的内容必须公开。请重新起草。",
-            en: "Everybody needs this entry to check the lottery, so its content must be public. Draft it again.",
-        },
-    ),
-    (
-        "new-member-not-ready",
-        Bilingual {
-            zh: "已准备的变更中，有新服务器还没有同步账本，或者它的密钥、编号与变更不符。请查看它的状态，再试一次。",
-            en: "A new node of the prepared change has not caught up, or runs with other keys or another number. Look at its status, and try again.",
-        },
-    ),
-    (
-        "no-answer",
-        Bilingual {
-            zh: "服务器没有回答，所以结果不明。请检查网络，再试一次。",
-            en: "No node answered, so nothing is known. Check the connection, and try again.",
-        },
-    ),
-    (
-        "no-ca-certificate",
-        Bilingual {
-            zh: "读不出根证书。请向运维人员索取。",
-            en: "The certificate of the authority to trust cannot be read. Ask your operator for it.",
-        },
-    ),
-    (
-        "no-certified-view",
-        Bilingual {
-            zh: "服务器刚刚启动，或有成员机构不在线。请稍后再试。",
-            en: "The node has just started, or members are missing. Try again in a moment.",
-        },
-    ),
-    (
-        "no-client-certificate",
-        Bilingual {
-            zh: "服务器要求客户端证书，或本机的证书读不出来。请联系运维人员。",
-            en: "The node wants a client certificate, or yours cannot be read. Ask your operator.",
-        },
-    ),
-    (
-        "no-client-key",
-        Bilingual {
-            zh: "读不出客户端证书的密钥。请联系运维人员。",
-            en: "The key of the client certificate cannot be read. Ask your operator.",
-        },
-    ),
-    (
-        "no-leader",
-        Bilingual {
-            zh: "成员机构还没有选出主持账本的服务器。请稍后再试。",
-            en: "The members have not agreed on a leader. Try again in a moment.",
-        },
-    ),
-    (
-        "no-node",
-        Bilingual {
-            zh: "还没有填写服务器地址。请在设置中填写。",
-            en: "No node is named. Enter the address of one in the settings.",
-        },
-    ),
-    (
-        "no-quorum",
-        Bilingual {
-            zh: "在线的成员机构不够，现在不能记入账本。请稍后再试，并联系运维人员。",
-            en: "Too few members answer, so nothing is recorded. Try again later, and tell your operator.",
-        },
-    ),
-    (
-        "no-tier-column",
-        Bilingual {
-            zh: "这次摇号有几个组别。请选择组别在哪一列。",
-            en: "The lottery has several tiers. Say which column has them.",
-        },
-    ),
-    (
-        "no-tls",
-        Bilingual {
-            zh: "对方的应答不是加密连接。如果服务器没有启用加密，它的地址应以 http:// 开头。",
-            en: "The answer is not TLS. If the node serves without it, its address begins with http://.",
-        },
-    ),
-    (
-        "no-token",
-        Bilingual {
-            zh: "令牌没有插好或没有回应。没有签名。请插好令牌，再试一次。",
-            en: "The token is not plugged in, or does not answer. Nothing was signed. Plug it in, and try again.",
-        },
-    ),
-    (
-        "node-behind",
-        Bilingual {
-            zh: "服务器的数据落后了，现在的情况不明。请再试一次，或改用其他服务器。",
-            en: "The node is behind, so the present state is unknown. Try again, or use another node.",
-        },
-    ),
-    (
-        "node-removed",
-        Bilingual {
-            zh: "成员机构已移除这个服务器，它的数据不再更新。请改用其他服务器。",
-            en: "The members have removed this node, so its data are out of date. Use another node.",
-        },
-    ),
-    (
-        "node-stopped",
-        Bilingual {
-            zh: "这个服务器已停止工作。请改用其他服务器，并联系运维人员。",
-            en: "The node has stopped taking part. Use another one, and tell your operator.",
-        },
-    ),
-    (
-        "node-stopping",
-        Bilingual {
-            zh: "这个服务器正在关闭。请再试一次，或改用其他服务器。",
-            en: "The node shuts down. Try again, or use another one.",
-        },
-    ),
-    (
-        "not-a-draft",
-        Bilingual {
-            zh: "这是表格，不是草稿。",
-            en: "This is a form, not a draft.",
-        },
-    ),
-    (
-        "not-certified",
-        Bilingual {
-            zh: "已经记入账本，但成员机构还没有认证。请再试一次：同一条记录不会记两次。",
-            en: "It is recorded, and members have not certified it yet. Try again: the same entry is not recorded twice.",
-        },
-    ),
-    (
-        "not-compacted",
-        Bilingual {
-            zh: "Raft 日志没有压缩。",
-            en: "The Raft log was not shortened.",
-        },
-    ),
-    (
-        "not-drawn",
-        Bilingual {
-            zh: "还没有摇号。",
-            en: "The lottery is not drawn yet.",
-        },
-    ),
-    (
-        "not-found",
-        Bilingual {
-            zh: "没有找到，或者还没有结果。说明见下面。",
-            en: "It was not found, or there is no result yet. The reason is below.",
-        },
-    ),
-    (
-        "not-resumed",
-        Bilingual {
-            zh: "服务器还不能参与。",
-            en: "The node may not take part yet.",
-        },
-    ),
-    (
-        "not-transferred",
-        Bilingual {
-            zh: "主节点没有移交。",
-            en: "Leadership was not handed over.",
-        },
-    ),
-    (
-        "old-answer",
-        Bilingual {
-            zh: "服务器的数据是旧的，之后的情况不明。请再试一次，或改用其他服务器。",
-            en: "The node's answer is old, and what happened since is unknown. Try again, or use another node.",
-        },
-    ),
-    (
-        "only-tls",
-        Bilingual {
-            zh: "服务器使用加密连接，它的地址应以 https:// 开头。",
-            en: "The node uses TLS. Its address begins with https://.",
-        },
-    ),
-    (
-        "other-kind",
-        Bilingual {
-            zh: "这份草稿属于另一个步骤。",
-            en: "This draft is for another step.",
-        },
-    ),
-    (
-        "other-ledger",
-        Bilingual {
-            zh: "这个服务器保管的是另一个账本。请核对服务器地址和账本设立文件。",
-            en: "The node keeps another ledger. Check its address and the genesis file.",
-        },
-    ),
-    (
-        "other-purpose",
-        Bilingual {
-            zh: "这个密钥是作其他用途的。",
-            en: "This key is for another purpose.",
-        },
-    ),
-    (
-        "overloaded",
-        Bilingual {
-            zh: "服务器过载。请稍后再试，或改用其他服务器。",
-            en: "The node is overloaded. Try again in a moment, or use another one.",
-        },
-    ),
-    (
-        "page-token-invalid",
-        Bilingual {
-            zh: "服务器无法继续这份列表。请再试一次。",
-            en: "The node cannot continue this list. Try again.",
-        },
-    ),
-    (
-        "pin-locked",
-        Bilingual {
-            zh: "PIN 码输错太多次，令牌已锁住。请用令牌厂商的软件和 PUK 码解锁。",
-            en: "The token is locked after too many wrong PINs. Unlock it with its manufacturer's software and PUK.",
-        },
-    ),
-    (
-        "queue-full",
-        Bilingual {
-            zh: "服务器正忙。请稍后再试。",
-            en: "The node has too much to do. Try again in a moment.",
-        },
-    ),
-    (
-        "quorum-not-met",
-        Bilingual {
-            zh: "签名的机构不够。",
-            en: "Too few institutions have signed.",
-        },
-    ),
-    (
-        "read-not-recorded",
-        Bilingual {
-            zh: "服务器无法记录对受限内容的查阅。请改用其他服务器，并联系运维人员。",
-            en: "The node cannot record who reads restricted data. Use another one, and tell your operator.",
-        },
-    ),
-    (
-        "rebuild-pending",
-        Bilingual {
-            zh: "服务器还在准备备份。请稍后再试。",
-            en: "The node is still preparing the backup. Try again later.",
-        },
-    ),
-    (
-        "rejected",
-        Bilingual {
-            zh: "通行码没有通过查验。",
-            en: "The pass was rejected.",
-        },
-    ),
-    (
-        "request-rejected",
-        Bilingual {
-            zh: "请求太大，或格式不对。",
-            en: "The request is too large, or malformed.",
-        },
-    ),
-    (
-        "request-too-slow",
-        Bilingual {
-            zh: "请求传送得太慢。请检查网络，再试一次。",
-            en: "The request took too long to arrive. Check the connection, and try again.",
-        },
-    ),
-    (
-        "sender-not-involved",
-        Bilingual {
-            zh: "本单位与这份草稿或这次摇号无关，服务器不予转发。",
-            en: "This office has no part in this draft or lottery, so the node does not pass it on.",
-        },
-    ),
-    (
-        "serial-not-found",
-        Bilingual {
-            zh: "名单上没有这个编号。",
-            en: "The list has no such number.",
-        },
-    ),
-    (
-        "signature-invalid",
-        Bilingual {
-            zh: "有一个签名不正确。请重新起草。",
-            en: "A signature is wrong. Draft it again.",
-        },
-    ),
-    (
-        "signatures-malformed",
-        Bilingual {
-            zh: "签名的格式不对。请重新起草。",
-            en: "The signatures are damaged. Draft it again.",
-        },
-    ),
-    (
-        "size-not-reached",
-        Bilingual {
-            zh: "服务器上还没有这么多记录。",
-            en: "The node does not have so many entries yet.",
-        },
-    ),
-    (
-        "state-unreadable",
-        Bilingual {
-            zh: "服务器读不出自己的数据。请改用其他服务器，并联系运维人员。",
-            en: "The node cannot read its data. Use another one, and tell your operator.",
-        },
-    ),
-    (
-        "stream-idle",
-        Bilingual {
-            zh: "连接闲置太久。请再试一次。",
-            en: "The connection was idle for too long. Try again.",
-        },
-    ),
-    (
-        "tier-not-found",
-        Bilingual {
-            zh: "这次摇号没有这个组别。",
-            en: "The lottery has no such tier.",
-        },
-    ),
-    (
-        "tier-numbers",
-        Bilingual {
-            zh: "名单用数字表示组别。请说明每个数字的含义。",
-            en: "The list gives tiers by numbers. Say what they mean.",
-        },
-    ),
-    (
-        "tls-required",
-        Bilingual {
-            zh: "不公开的内容只通过加密连接（TLS）发送。请改用以 https:// 开头的服务器地址。",
-            en: "Restricted values are sent only over TLS. Name a node whose address begins with https://.",
-        },
-    ),
-    (
-        "too-few-members-run",
-        Bilingual {
-            zh: "这项成员变更之后，在运行的成员机构太少。请先启动没有运行的服务器，或先准备这项变更。",
-            en: "After this change of members, too few of them would run. Start those that are away, or prepare the change first.",
-        },
-    ),
-    (
-        "transaction-malformed",
-        Bilingual {
-            zh: "事务中写入项的格式不对。请重新起草。",
-            en: "The writes of the transaction are damaged. Draft it again.",
-        },
-    ),
-    (
-        "uncertified-tail-too-long",
-        Bilingual {
-            zh: "等待成员机构认证的记录太多。请稍后再试，并联系运维人员。",
-            en: "Too much waits for the members' certificate. Try again later, and tell your operator.",
-        },
-    ),
-    (
-        "undecided",
-        Bilingual {
-            zh: "已经提交，但还不知道结果。请再试一次：同一条记录不会记两次。",
-            en: "It was submitted, but the result is not known yet. Try again: the same entry is not recorded twice.",
-        },
-    ),
-    (
-        "usage",
-        Bilingual {
-            zh: "有一项填得不对，原因见下面。",
-            en: "Something was not filled in correctly. The reason is below.",
-        },
-    ),
-    (
-        "value-withheld",
-        Bilingual {
-            zh: "服务器暂时不提供这项内容。请稍后再试。",
-            en: "The node does not show this at the moment. Try again shortly.",
-        },
-    ),
-    (
-        "wrong-answer",
-        Bilingual {
-            zh: "服务器的回答不对或不完整。请改用其他服务器，并联系运维人员。",
-            en: "A node's answer is wrong or incomplete. Use another node, and tell your operator.",
-        },
-    ),
-    (
-        "wrong-chain",
-        Bilingual {
-            zh: "这条记录是为另一个账本签名的。",
-            en: "It was signed for another ledger.",
-        },
-    ),
-    (
-        "wrong-pin",
-        Bilingual {
-            zh: "PIN 码不对。没有签名。输错几次后，令牌会锁住。",
-            en: "The PIN is wrong. Nothing was signed. After some wrong PINs, the token locks itself.",
-        },
-    ),
+    ("attempt-not-found", Bilingual { zh: "没有进行过这一次摇号。", en: "The lottery has no such attempt." }),
+    ("block-not-found", Bilingual { zh: "服务器上还没有这部分已认证的账本。", en: "The node has no such certified block, or not yet." }),
+    ("body-erased", Bilingual { zh: "内容已经清除。", en: "The content was erased." }),
+    ("body-mismatch", Bilingual { zh: "内容与签名时的不一致。请重新起草。", en: "The content is not what was signed. Draft it again." }),
+    ("body-withheld", Bilingual { zh: "内容不公开，服务器不提供。", en: "The content is restricted, and the node does not show it." }),
+    ("certificate-invalid", Bilingual { zh: "证书已过期，或与服务器地址不符。请联系运维人员。", en: "A certificate has expired, or is for another name. Tell your operator." }),
+    ("certificate-untrusted", Bilingual { zh: "服务器的证书不受信任。请向运维人员索取根证书。", en: "The node's certificate is not trusted. Ask your operator for the certificate of its authority." }),
+    ("changes-not-kept", Bilingual { zh: "服务器已不再保留这些变更。只读副本会重新复制全部数据。", en: "The node no longer has these changes. The replica copies all data again." }),
+    ("deadline-exceeded", Bilingual { zh: "没有及时得到回答，结果不明。请再试一次。", en: "No answer came in time, so the result is unknown. Try again." }),
+    ("encoding-invalid", Bilingual { zh: "文件不是这种编码的有效文本。请另存为 UTF-8 或 Excel 工作簿。", en: "The file is not valid text in this encoding. Save it as UTF-8, or as a workbook." }),
+    ("entry-invalid", Bilingual { zh: "各服务器对这条记录的判断不一致。请联系运维人员。", en: "The nodes disagree about this entry. Tell your operator." }),
+    ("entry-not-found", Bilingual { zh: "服务器上还没有这条已认证的记录。", en: "The node has no such certified entry, or not yet." }),
+    ("entry-too-large", Bilingual { zh: "记录太大。请分成几条。", en: "The entry is too large. Split it." }),
+    ("envelope-field", Bilingual { zh: "记录的格式不对。请重新起草。", en: "The entry is damaged. Draft it again." }),
+    ("envelope-not-canonical", Bilingual { zh: "记录的格式不对。请重新起草。", en: "The entry is damaged. Draft it again." }),
+    ("erasure-pending", Bilingual { zh: "服务器还在从磁盘上删除已清除的内容。请稍后再试。", en: "The node is still removing erased content from its disk. Try again later." }),
+    ("failed", Bilingual { zh: "这一步没有完成，原因见下面。", en: "This step was not completed. The reason is below." }),
+    ("field-invalid", Bilingual { zh: "服务器不接受请求中的一项内容。", en: "The node does not accept a value in the request." }),
+    ("fork", Bilingual { zh: "成员机构签署了两份互相矛盾的账本。请停止操作，立即联系运维人员。", en: "Members have signed two ledgers that contradict each other. Stop, and tell your operator at once." }),
+    ("history-changed", Bilingual { zh: "服务器现在的账本里缺少一个已经认证的区块。请停止操作，立即联系运维人员。", en: "A certified block is not part of the ledger that nodes show now. Stop, and tell your operator at once." }),
+    ("inbox-full", Bilingual { zh: "服务器上的收件箱已没有本单位的空间。请保存文件，用邮件发送。", en: "The inbox at the nodes has no room for this office. Save the file, and send it by mail." }),
+    ("incomplete", Bilingual { zh: "这一步只完成了一部分，其余没有完成。详见下面。", en: "A part of this step is done, and the rest is not. The details are below." }),
+    ("index-not-ready", Bilingual { zh: "服务器还在建立记录的索引。", en: "The node is still building its index of entries." }),
+    ("initialize-rejected", Bilingual { zh: "集群已经建立，或无法建立。", en: "The cluster is formed already, or cannot be." }),
+    ("invalid-proof", Bilingual { zh: "服务器的回答没有通过核对，请不要相信它。请联系运维人员。", en: "A node's answer did not pass verification. Do not trust it, and tell your operator." }),
+    ("leader-unreachable", Bilingual { zh: "主持账本的服务器没有回答。请再试一次：同一条记录不会记两次。", en: "The leader did not answer. Try again: the same entry is not recorded twice." }),
+    ("lines-doubtful", Bilingual { zh: "有几行不能确定是不是申请人。请确认或删掉它们。", en: "It is not clear whether some lines name people. Confirm or delete them." }),
+    ("lottery-not-found", Bilingual { zh: "没有这次摇号。", en: "There is no such lottery." }),
+    ("members-only", Bilingual { zh: "这个服务器是只读副本，无法处理这个请求。请改用成员机构服务器的地址。", en: "This node is a read replica, and cannot answer this. Use the address of a member's node." }),
+    ("message-invalid", Bilingual { zh: "服务器不接受这条消息。请保存文件，用邮件发送。", en: "The node does not accept this message. Save the file, and send it by mail." }),
+    ("message-not-stored", Bilingual { zh: "服务器无法保存消息。请改用其他服务器，并联系运维人员。", en: "The node cannot store messages. Use another one, and tell your operator." }),
+    ("message-replaced", Bilingual { zh: "本单位已就同一件事发过一条更晚的消息。请检查这台电脑的时间。", en: "This office has sent a later message about the same thing. Check this computer's clock." }),
+    ("message-time-wrong", Bilingual { zh: "这台电脑的时间与服务器相差五分钟以上。请校准时间。", en: "This computer's clock is more than five minutes from the node's. Set it." }),
+    ("message-too-large", Bilingual { zh: "内容太大，不能通过服务器发送。请保存文件，用邮件发送。", en: "This is too large for the inbox. Save the file, and send it by mail." }),
+    ("method-restricted", Bilingual { zh: "服务器不在这个地址回答这种请求。请联系运维人员。", en: "The node does not answer this request at this address. Ask your operator." }),
+    ("method-unknown", Bilingual { zh: "服务器不认识这个请求，它的版本可能较旧。", en: "The node does not know this request. It may have an older version." }),
+    ("must-be-public", Bilingual { zh: "任何人核对摇号都需要这条记录，所以它的内容必须公开。请重新起草。", en: "Everybody needs this entry to check the lottery, so its content must be public. Draft it again." }),
+    ("new-member-not-ready", Bilingual { zh: "已准备的变更中，有新服务器还没有同步账本，或者它的密钥、编号与变更不符。请查看它的状态，再试一次。", en: "A new node of the prepared change has not caught up, or runs with other keys or another number. Look at its status, and try again." }),
+    ("no-answer", Bilingual { zh: "服务器没有回答，所以结果不明。请检查网络，再试一次。", en: "No node answered, so nothing is known. Check the connection, and try again." }),
+    ("no-ca-certificate", Bilingual { zh: "读不出根证书。请向运维人员索取。", en: "The certificate of the authority to trust cannot be read. Ask your operator for it." }),
+    ("no-certified-view", Bilingual { zh: "服务器刚刚启动，或有成员机构不在线。请稍后再试。", en: "The node has just started, or members are missing. Try again in a moment." }),
+    ("no-client-certificate", Bilingual { zh: "服务器要求客户端证书，或本机的证书读不出来。请联系运维人员。", en: "The node wants a client certificate, or yours cannot be read. Ask your operator." }),
+    ("no-client-key", Bilingual { zh: "读不出客户端证书的密钥。请联系运维人员。", en: "The key of the client certificate cannot be read. Ask your operator." }),
+    ("no-leader", Bilingual { zh: "成员机构还没有选出主持账本的服务器。请稍后再试。", en: "The members have not agreed on a leader. Try again in a moment." }),
+    ("no-node", Bilingual { zh: "还没有填写服务器地址。请在设置中填写。", en: "No node is named. Enter the address of one in the settings." }),
+    ("no-quorum", Bilingual { zh: "在线的成员机构不够，现在不能记入账本。请稍后再试，并联系运维人员。", en: "Too few members answer, so nothing is recorded. Try again later, and tell your operator." }),
+    ("no-tier-column", Bilingual { zh: "这次摇号有几个组别。请选择组别在哪一列。", en: "The lottery has several tiers. Say which column has them." }),
+    ("no-tls", Bilingual { zh: "对方的应答不是加密连接。如果服务器没有启用加密，它的地址应以 http:// 开头。", en: "The answer is not TLS. If the node serves without it, its address begins with http://." }),
+    ("no-token", Bilingual { zh: "令牌没有插好或没有回应。没有签名。请插好令牌，再试一次。", en: "The token is not plugged in, or does not answer. Nothing was signed. Plug it in, and try again." }),
+    ("node-behind", Bilingual { zh: "服务器的数据落后了，现在的情况不明。请再试一次，或改用其他服务器。", en: "The node is behind, so the present state is unknown. Try again, or use another node." }),
+    ("node-removed", Bilingual { zh: "成员机构已移除这个服务器，它的数据不再更新。请改用其他服务器。", en: "The members have removed this node, so its data are out of date. Use another node." }),
+    ("node-stopped", Bilingual { zh: "这个服务器已停止工作。请改用其他服务器，并联系运维人员。", en: "The node has stopped taking part. Use another one, and tell your operator." }),
+    ("node-stopping", Bilingual { zh: "这个服务器正在关闭。请再试一次，或改用其他服务器。", en: "The node shuts down. Try again, or use another one." }),
+    ("not-a-draft", Bilingual { zh: "这是表格，不是草稿。", en: "This is a form, not a draft." }),
+    ("not-certified", Bilingual { zh: "已经记入账本，但成员机构还没有认证。请再试一次：同一条记录不会记两次。", en: "It is recorded, and members have not certified it yet. Try again: the same entry is not recorded twice." }),
+    ("not-compacted", Bilingual { zh: "Raft 日志没有压缩。", en: "The Raft log was not shortened." }),
+    ("not-drawn", Bilingual { zh: "还没有摇号。", en: "The lottery is not drawn yet." }),
+    ("not-found", Bilingual { zh: "没有找到，或者还没有结果。说明见下面。", en: "It was not found, or there is no result yet. The reason is below." }),
+    ("not-resumed", Bilingual { zh: "服务器还不能参与。", en: "The node may not take part yet." }),
+    ("not-transferred", Bilingual { zh: "主节点没有移交。", en: "Leadership was not handed over." }),
+    ("old-answer", Bilingual { zh: "服务器的数据是旧的，之后的情况不明。请再试一次，或改用其他服务器。", en: "The node's answer is old, and what happened since is unknown. Try again, or use another node." }),
+    ("only-tls", Bilingual { zh: "服务器使用加密连接，它的地址应以 https:// 开头。", en: "The node uses TLS. Its address begins with https://." }),
+    ("other-kind", Bilingual { zh: "这份草稿属于另一个步骤。", en: "This draft is for another step." }),
+    ("other-ledger", Bilingual { zh: "这个服务器保管的是另一个账本。请核对服务器地址和账本设立文件。", en: "The node keeps another ledger. Check its address and the genesis file." }),
+    ("other-purpose", Bilingual { zh: "这个密钥是作其他用途的。", en: "This key is for another purpose." }),
+    ("overloaded", Bilingual { zh: "服务器过载。请稍后再试，或改用其他服务器。", en: "The node is overloaded. Try again in a moment, or use another one." }),
+    ("page-token-invalid", Bilingual { zh: "服务器无法继续这份列表。请再试一次。", en: "The node cannot continue this list. Try again." }),
+    ("pin-locked", Bilingual { zh: "PIN 码输错太多次，令牌已锁住。请用令牌厂商的软件和 PUK 码解锁。", en: "The token is locked after too many wrong PINs. Unlock it with its manufacturer's software and PUK." }),
+    ("queue-full", Bilingual { zh: "服务器正忙。请稍后再试。", en: "The node has too much to do. Try again in a moment." }),
+    ("quorum-not-met", Bilingual { zh: "签名的机构不够。", en: "Too few institutions have signed." }),
+    ("read-not-recorded", Bilingual { zh: "服务器无法记录对受限内容的查阅。请改用其他服务器，并联系运维人员。", en: "The node cannot record who reads restricted data. Use another one, and tell your operator." }),
+    ("rebuild-pending", Bilingual { zh: "服务器还在准备备份。请稍后再试。", en: "The node is still preparing the backup. Try again later." }),
+    ("rejected", Bilingual { zh: "通行码没有通过查验。", en: "The pass was rejected." }),
+    ("request-rejected", Bilingual { zh: "请求太大，或格式不对。", en: "The request is too large, or malformed." }),
+    ("request-too-slow", Bilingual { zh: "请求传送得太慢。请检查网络，再试一次。", en: "The request took too long to arrive. Check the connection, and try again." }),
+    ("sender-not-involved", Bilingual { zh: "本单位与这份草稿或这次摇号无关，服务器不予转发。", en: "This office has no part in this draft or lottery, so the node does not pass it on." }),
+    ("serial-not-found", Bilingual { zh: "名单上没有这个编号。", en: "The list has no such number." }),
+    ("signature-invalid", Bilingual { zh: "有一个签名不正确。请重新起草。", en: "A signature is wrong. Draft it again." }),
+    ("signatures-malformed", Bilingual { zh: "签名的格式不对。请重新起草。", en: "The signatures are damaged. Draft it again." }),
+    ("size-not-reached", Bilingual { zh: "服务器上还没有这么多记录。", en: "The node does not have so many entries yet." }),
+    ("state-unreadable", Bilingual { zh: "服务器读不出自己的数据。请改用其他服务器，并联系运维人员。", en: "The node cannot read its data. Use another one, and tell your operator." }),
+    ("stream-idle", Bilingual { zh: "连接闲置太久。请再试一次。", en: "The connection was idle for too long. Try again." }),
+    ("tier-not-found", Bilingual { zh: "这次摇号没有这个组别。", en: "The lottery has no such tier." }),
+    ("tier-numbers", Bilingual { zh: "名单用数字表示组别。请说明每个数字的含义。", en: "The list gives tiers by numbers. Say what they mean." }),
+    ("tls-required", Bilingual { zh: "不公开的内容只通过加密连接（TLS）发送。请改用以 https:// 开头的服务器地址。", en: "Restricted values are sent only over TLS. Name a node whose address begins with https://." }),
+    ("too-few-members-run", Bilingual { zh: "这项成员变更之后，在运行的成员机构太少。请先启动没有运行的服务器，或先准备这项变更。", en: "After this change of members, too few of them would run. Start those that are away, or prepare the change first." }),
+    ("transaction-malformed", Bilingual { zh: "事务中写入项的格式不对。请重新起草。", en: "The writes of the transaction are damaged. Draft it again." }),
+    ("uncertified-tail-too-long", Bilingual { zh: "等待成员机构认证的记录太多。请稍后再试，并联系运维人员。", en: "Too much waits for the members' certificate. Try again later, and tell your operator." }),
+    ("undecided", Bilingual { zh: "已经提交，但还不知道结果。请再试一次：同一条记录不会记两次。", en: "It was submitted, but the result is not known yet. Try again: the same entry is not recorded twice." }),
+    ("usage", Bilingual { zh: "有一项填得不对，原因见下面。", en: "Something was not filled in correctly. The reason is below." }),
+    ("value-withheld", Bilingual { zh: "服务器暂时不提供这项内容。请稍后再试。", en: "The node does not show this at the moment. Try again shortly." }),
+    ("wrong-answer", Bilingual { zh: "服务器的回答不对或不完整。请改用其他服务器，并联系运维人员。", en: "A node's answer is wrong or incomplete. Use another node, and tell your operator." }),
+    ("wrong-chain", Bilingual { zh: "这条记录是为另一个账本签名的。", en: "It was signed for another ledger." }),
+    ("wrong-pin", Bilingual { zh: "PIN 码不对。没有签名。输错几次后，令牌会锁住。", en: "The PIN is wrong. Nothing was signed. After some wrong PINs, the token locks itself." }),
 ]);
 
 /// The group `caveat` of the table.
 pub static CAVEAT: Group = Group(&[
-    (
-        "annulled",
-        Bilingual {
-            zh: "没有针对整次摇号的异议成立",
-            en: "that no objection against the whole draw was upheld",
-        },
-    ),
-    (
-        "body",
-        Bilingual {
-            zh: "记录的内容：这个文件里没有",
-            en: "the content, which is not in this file",
-        },
-    ),
-    (
-        "callers",
-        Bilingual {
-            zh: "数字是谁报的：这由公证处记录",
-            en: "who called the digits: the notary recorded it",
-        },
-    ),
-    (
-        "closed-seed",
-        Bilingual {
-            zh: "各参与单位没有与登记单位或公证处串通挑选结果：这次摇号没有使用公共随机数",
-            en: "that the contributors did not choose the result together with the registrar or the notary: there is no beacon",
-        },
-    ),
-    (
-        "concurrent-draws",
-        Bilingual {
-            zh: "主办方没有同时进行其他摇号：较早开设的摇号，只能证明哪些摇号已摇出而未确认",
-            en: "that the organiser ran no other lottery at the same time: older lotteries prove only the draws that are not certified",
-        },
-    ),
-    (
-        "earlier-versions",
-        Bilingual {
-            zh: "较早版本的内容",
-            en: "the values of earlier versions",
-        },
-    ),
-    (
-        "handed-over",
-        Bilingual {
-            zh: "选定的房源已经交付",
-            en: "that the chosen flat was handed over",
-        },
-    ),
-    (
-        "holder",
-        Bilingual {
-            zh: "这个健康码属于谁",
-            en: "whose code it is",
-        },
-    ),
-    (
-        "holder-key",
-        Bilingual {
-            zh: "领取的是中签者本人：生成领取密钥的一方（例如登记单位）也能签名",
-            en: "that the winner redeemed the prize: whoever made the holder key, such as the registrar, could have signed",
-        },
-    ),
-    (
-        "later-changes",
-        Bilingual {
-            zh: "这份证明生成之后没有变化",
-            en: "what changed after the proof was made",
-        },
-    ),
-    (
-        "later-versions",
-        Bilingual {
-            zh: "这个内容现在仍然有效：它可能已被新的版本（例如撤销）取代",
-            en: "that this value still holds: a later version, such as a revocation, may have replaced it",
-        },
-    ),
-    (
-        "ledger-time",
-        Bilingual {
-            zh: "账本上的时间准确：时间由主持账本的节点设定，可能偏慢",
-            en: "that the ledger's times are right: the leader sets them, and they may be behind",
-        },
-    ),
-    (
-        "notice-published",
-        Bilingual {
-            zh: "有关单位在公示期内确实公布了名单",
-            en: "that the office published the names on the list in the notice period",
-        },
-    ),
-    (
-        "omissions",
-        Bilingual {
-            zh: "提交过的记录都已记入账本",
-            en: "that no submitted entry was left out",
-        },
-    ),
-    (
-        "one-institution",
-        Bilingual {
-            zh: "唯一的参与单位没有挑选结果：它一家就能做到",
-            en: "that the only contributing institution did not choose the result: it could do so alone",
-        },
-    ),
-    (
-        "other-draws",
-        Bilingual {
-            zh: "同一件事只摇了这一场：主办方还有其他同时进行或未经确认的摇号",
-            en: "that this is the only draw for its event: the organiser has others that ran at the same time or are not certified",
-        },
-    ),
-    (
-        "other-draws-unknown",
-        Bilingual {
-            zh: "主办方没有其他已摇出而未确认的摇号",
-            en: "that the organiser has no other draw that is not certified",
-        },
-    ),
-    (
-        "other-ranks",
-        Bilingual {
-            zh: "其他人的名次正确：重新计算摇号可以核对",
-            en: "that everybody else's rank is right: repeating the draw shows that",
-        },
-    ),
-    (
-        "private-beacon",
-        Bilingual {
-            zh: "没有人提前知道结果：随机数来源是非公共的，持有其密钥的人能提前知道",
-            en: "that nobody knew the seed in advance: the beacon is private",
-        },
-    ),
-    (
-        "record-incomplete",
-        Bilingual {
-            zh: "更换房源、补选、放弃和递补都没有遗漏：较早开设的摇号，公开记录不能表明这一点",
-            en: "that no replaced flat, late choice, renunciation or promotion is missing: records of older lotteries do not show that",
-        },
-    ),
-    (
-        "redemptions",
-        Bilingual {
-            zh: "谁已经领取：公开记录里没有领取的情况",
-            en: "who redeemed a prize: a record contains no redemptions",
-        },
-    ),
-    (
-        "renewals",
-        Bilingual {
-            zh: "健康码在每个状态期间一直有效：它可能曾经过期，后来才续期",
-            en: "that the code was valid throughout a state: it may have expired, and have been renewed later",
-        },
-    ),
-    (
-        "renunciation",
-        Bilingual {
-            zh: "书面放弃出自中签者本人：这由两家单位记录",
-            en: "that a winner wrote the renunciation: two institutions recorded it",
-        },
-    ),
-    (
-        "replacements",
-        Bilingual {
-            zh: "选定的房源没有被更换过：较早开设的摇号，证明里只有最后一套",
-            en: "that no chosen flat was replaced: proofs of older lotteries show only the last one",
-        },
-    ),
-    (
-        "roster",
-        Bilingual {
-            zh: "名单上的人都有资格，并且没有人被漏登",
-            en: "that the list contains the right people",
-        },
-    ),
-    (
-        "row-owner",
-        Bilingual {
-            zh: "这个编号属于谁",
-            en: "whose number it is",
-        },
-    ),
-    (
-        "transaction-values",
-        Bilingual {
-            zh: "这个事务的名称和内容：一个名称的证明里才有",
-            en: "the names and values of this transaction: the proof of a name shows them",
-        },
-    ),
-    (
-        "truth",
-        Bilingual {
-            zh: "记录的内容属实：只能证明它们是这样记录的",
-            en: "that recorded statements are true, only that they were recorded in this form",
-        },
-    ),
-    (
-        "value",
-        Bilingual {
-            zh: "不公开或已清除的内容",
-            en: "the values that are withheld or erased",
-        },
-    ),
+    ("annulled", Bilingual { zh: "没有针对整次摇号的异议成立", en: "that no objection against the whole draw was upheld" }),
+    ("body", Bilingual { zh: "记录的内容：这个文件里没有", en: "the content, which is not in this file" }),
+    ("callers", Bilingual { zh: "数字是谁报的：这由公证处记录", en: "who called the digits: the notary recorded it" }),
+    ("closed-seed", Bilingual { zh: "各参与单位没有与登记单位或公证处串通挑选结果：这次摇号没有使用公共随机数", en: "that the contributors did not choose the result together with the registrar or the notary: there is no beacon" }),
+    ("concurrent-draws", Bilingual { zh: "主办方没有同时进行其他摇号：较早开设的摇号，只能证明哪些摇号已摇出而未确认", en: "that the organiser ran no other lottery at the same time: older lotteries prove only the draws that are not certified" }),
+    ("earlier-versions", Bilingual { zh: "较早版本的内容", en: "the values of earlier versions" }),
+    ("handed-over", Bilingual { zh: "选定的房源已经交付", en: "that the chosen flat was handed over" }),
+    ("holder", Bilingual { zh: "这个健康码属于谁", en: "whose code it is" }),
+    ("holder-key", Bilingual { zh: "领取的是中签者本人：生成领取密钥的一方（例如登记单位）也能签名", en: "that the winner redeemed the prize: whoever made the holder key, such as the registrar, could have signed" }),
+    ("later-changes", Bilingual { zh: "这份证明生成之后没有变化", en: "what changed after the proof was made" }),
+    ("later-versions", Bilingual { zh: "这个内容现在仍然有效：它可能已被新的版本（例如撤销）取代", en: "that this value still holds: a later version, such as a revocation, may have replaced it" }),
+    ("ledger-time", Bilingual { zh: "账本上的时间准确：时间由主持账本的节点设定，可能偏慢", en: "that the ledger's times are right: the leader sets them, and they may be behind" }),
+    ("notice-published", Bilingual { zh: "有关单位在公示期内确实公布了名单", en: "that the office published the names on the list in the notice period" }),
+    ("omissions", Bilingual { zh: "提交过的记录都已记入账本", en: "that no submitted entry was left out" }),
+    ("one-institution", Bilingual { zh: "唯一的参与单位没有挑选结果：它一家就能做到", en: "that the only contributing institution did not choose the result: it could do so alone" }),
+    ("other-draws", Bilingual { zh: "同一件事只摇了这一场：主办方还有其他同时进行或未经确认的摇号", en: "that this is the only draw for its event: the organiser has others that ran at the same time or are not certified" }),
+    ("other-draws-unknown", Bilingual { zh: "主办方没有其他已摇出而未确认的摇号", en: "that the organiser has no other draw that is not certified" }),
+    ("other-ranks", Bilingual { zh: "其他人的名次正确：重新计算摇号可以核对", en: "that everybody else's rank is right: repeating the draw shows that" }),
+    ("private-beacon", Bilingual { zh: "没有人提前知道结果：随机数来源是非公共的，持有其密钥的人能提前知道", en: "that nobody knew the seed in advance: the beacon is private" }),
+    ("record-incomplete", Bilingual { zh: "更换房源、补选、放弃和递补都没有遗漏：较早开设的摇号，公开记录不能表明这一点", en: "that no replaced flat, late choice, renunciation or promotion is missing: records of older lotteries do not show that" }),
+    ("redemptions", Bilingual { zh: "谁已经领取：公开记录里没有领取的情况", en: "who redeemed a prize: a record contains no redemptions" }),
+    ("renewals", Bilingual { zh: "健康码在每个状态期间一直有效：它可能曾经过期，后来才续期", en: "that the code was valid throughout a state: it may have expired, and have been renewed later" }),
+    ("renunciation", Bilingual { zh: "书面放弃出自中签者本人：这由两家单位记录", en: "that a winner wrote the renunciation: two institutions recorded it" }),
+    ("replacements", Bilingual { zh: "选定的房源没有被更换过：较早开设的摇号，证明里只有最后一套", en: "that no chosen flat was replaced: proofs of older lotteries show only the last one" }),
+    ("roster", Bilingual { zh: "名单上的人都有资格，并且没有人被漏登", en: "that the list contains the right people" }),
+    ("row-owner", Bilingual { zh: "这个编号属于谁", en: "whose number it is" }),
+    ("transaction-values", Bilingual { zh: "这个事务的名称和内容：一个名称的证明里才有", en: "the names and values of this transaction: the proof of a name shows them" }),
+    ("truth", Bilingual { zh: "记录的内容属实：只能证明它们是这样记录的", en: "that recorded statements are true, only that they were recorded in this form" }),
+    ("value", Bilingual { zh: "不公开或已清除的内容", en: "the values that are withheld or erased" }),
 ]);
 
 /// The group `choice` of the table.
 pub static CHOICE: Group = Group(&[
-    (
-        "absent",
-        Bilingual {
-            zh: "未到场",
-            en: "Did not come",
-        },
-    ),
-    (
-        "chosen",
-        Bilingual {
-            zh: "已选",
-            en: "Chosen",
-        },
-    ),
-    (
-        "renounced",
-        Bilingual {
-            zh: "书面放弃",
-            en: "Renounced",
-        },
-    ),
-    (
-        "unspecified",
-        Bilingual {
-            zh: "未填写",
-            en: "Not filled in",
-        },
-    ),
+    ("absent", Bilingual { zh: "未到场", en: "Did not come" }),
+    ("chosen", Bilingual { zh: "已选", en: "Chosen" }),
+    ("renounced", Bilingual { zh: "书面放弃", en: "Renounced" }),
+    ("unspecified", Bilingual { zh: "未填写", en: "Not filled in" }),
 ]);
 
 /// The group `decision` of the table.
 pub static DECISION: Group = Group(&[
-    (
-        "dismissed",
-        Bilingual {
-            zh: "驳回",
-            en: "Dismissed",
-        },
-    ),
-    (
-        "unspecified",
-        Bilingual {
-            zh: "未处理",
-            en: "Not decided",
-        },
-    ),
-    (
-        "upheld",
-        Bilingual {
-            zh: "成立",
-            en: "Upheld",
-        },
-    ),
+    ("dismissed", Bilingual { zh: "驳回", en: "Dismissed" }),
+    ("unspecified", Bilingual { zh: "未处理", en: "Not decided" }),
+    ("upheld", Bilingual { zh: "成立", en: "Upheld" }),
 ]);
 
 /// The group `kind` of the table.
 pub static KIND: Group = Group(&[
-    (
-        "appeal",
-        Bilingual {
-            zh: "申诉",
-            en: "Appeal",
-        },
-    ),
-    (
-        "author-register",
-        Bilingual {
-            zh: "登记新单位",
-            en: "Registration of an author",
-        },
-    ),
-    (
-        "author-rekey",
-        Bilingual {
-            zh: "更换单位密钥",
-            en: "New key of an author",
-        },
-    ),
-    (
-        "author-revoke",
-        Bilingual {
-            zh: "撤销单位密钥",
-            en: "Revocation of an author's key",
-        },
-    ),
-    (
-        "batch-result",
-        Bilingual {
-            zh: "公布结果",
-            en: "Publication of results",
-        },
-    ),
-    (
-        "beacon-round",
-        Bilingual {
-            zh: "公共随机数",
-            en: "Public random number",
-        },
-    ),
-    (
-        "body-erasure",
-        Bilingual {
-            zh: "清除记录内容",
-            en: "Erasure of contents",
-        },
-    ),
-    (
-        "check-in",
-        Bilingual {
-            zh: "签到",
-            en: "Check-in",
-        },
-    ),
-    (
-        "code-issue",
-        Bilingual {
-            zh: "发放健康码",
-            en: "Issue of health codes",
-        },
-    ),
-    (
-        "decision",
-        Bilingual {
-            zh: "处理申诉",
-            en: "Decision about an appeal",
-        },
-    ),
-    (
-        "dice-roll",
-        Bilingual {
-            zh: "报数字",
-            en: "Dice or called digits",
-        },
-    ),
-    (
-        "evidence",
-        Bilingual {
-            zh: "文件存证",
-            en: "Record of a document",
-        },
-    ),
-    (
-        "lottery-certify",
-        Bilingual {
-            zh: "公证处确认",
-            en: "Certificate of the result",
-        },
-    ),
-    (
-        "lottery-open",
-        Bilingual {
-            zh: "开设摇号",
-            en: "Opening of a lottery",
-        },
-    ),
-    (
-        "lottery-void",
-        Bilingual {
-            zh: "摇号作废",
-            en: "Voiding of an attempt",
-        },
-    ),
-    (
-        "mandate-grant",
-        Bilingual {
-            zh: "授权",
-            en: "Mandate",
-        },
-    ),
-    (
-        "mandate-revoke",
-        Bilingual {
-            zh: "撤销授权",
-            en: "Revocation of a mandate",
-        },
-    ),
-    (
-        "membership-change",
-        Bilingual {
-            zh: "成员变更",
-            en: "Change of members",
-        },
-    ),
-    (
-        "membership-preparation",
-        Bilingual {
-            zh: "成员变更准备",
-            en: "Preparation of a change of members",
-        },
-    ),
-    (
-        "membership-restart",
-        Bilingual {
-            zh: "灾难恢复",
-            en: "Disaster recovery",
-        },
-    ),
-    (
-        "named-value",
-        Bilingual {
-            zh: "登记事项",
-            en: "Value under a name",
-        },
-    ),
-    (
-        "objection",
-        Bilingual {
-            zh: "异议",
-            en: "Objection",
-        },
-    ),
-    (
-        "order-rejection",
-        Bilingual {
-            zh: "拒绝赋码决定",
-            en: "Rejection of an order",
-        },
-    ),
-    (
-        "promotion",
-        Bilingual {
-            zh: "候补递补",
-            en: "Promotion from the waiting list",
-        },
-    ),
-    (
-        "recognition",
-        Bilingual {
-            zh: "承认其他账本",
-            en: "Recognition of another ledger",
-        },
-    ),
-    (
-        "recognition-revoke",
-        Bilingual {
-            zh: "撤销承认",
-            en: "End of a recognition",
-        },
-    ),
-    (
-        "redemption",
-        Bilingual {
-            zh: "领取名额",
-            en: "Redemption of a prize",
-        },
-    ),
-    (
-        "region-rule",
-        Bilingual {
-            zh: "地区规则",
-            en: "Rules of a region",
-        },
-    ),
-    (
-        "roster-chunk",
-        Bilingual {
-            zh: "登记申请人",
-            en: "Registration of applicants",
-        },
-    ),
-    (
-        "roster-correction",
-        Bilingual {
-            zh: "更正名单",
-            en: "Correction of the list",
-        },
-    ),
-    (
-        "roster-freeze",
-        Bilingual {
-            zh: "锁定名单",
-            en: "Lock of the list",
-        },
-    ),
-    (
-        "rules-change",
-        Bilingual {
-            zh: "升级规则",
-            en: "Change of the rules",
-        },
-    ),
-    (
-        "ruling",
-        Bilingual {
-            zh: "异议处理决定",
-            en: "Ruling on an objection",
-        },
-    ),
-    (
-        "seed-contribution",
-        Bilingual {
-            zh: "提交随机数",
-            en: "Contribution",
-        },
-    ),
-    (
-        "status-chunk",
-        Bilingual {
-            zh: "赋码决定所列的健康码",
-            en: "Codes of an order",
-        },
-    ),
-    (
-        "status-order",
-        Bilingual {
-            zh: "赋码决定",
-            en: "Order",
-        },
-    ),
-    (
-        "transaction",
-        Bilingual {
-            zh: "登记事务",
-            en: "Register transaction",
-        },
-    ),
-    (
-        "unit-choices",
-        Bilingual {
-            zh: "选房",
-            en: "Choices of winners",
-        },
-    ),
-    (
-        "unspecified",
-        Bilingual {
-            zh: "未选择",
-            en: "Not chosen",
-        },
-    ),
+    ("appeal", Bilingual { zh: "申诉", en: "Appeal" }),
+    ("author-register", Bilingual { zh: "登记新单位", en: "Registration of an author" }),
+    ("author-rekey", Bilingual { zh: "更换单位密钥", en: "New key of an author" }),
+    ("author-revoke", Bilingual { zh: "撤销单位密钥", en: "Revocation of an author's key" }),
+    ("batch-result", Bilingual { zh: "公布结果", en: "Publication of results" }),
+    ("beacon-round", Bilingual { zh: "公共随机数", en: "Public random number" }),
+    ("body-erasure", Bilingual { zh: "清除记录内容", en: "Erasure of contents" }),
+    ("check-in", Bilingual { zh: "签到", en: "Check-in" }),
+    ("code-issue", Bilingual { zh: "发放健康码", en: "Issue of health codes" }),
+    ("decision", Bilingual { zh: "处理申诉", en: "Decision about an appeal" }),
+    ("dice-roll", Bilingual { zh: "报数字", en: "Dice or called digits" }),
+    ("evidence", Bilingual { zh: "文件存证", en: "Record of a document" }),
+    ("lottery-certify", Bilingual { zh: "公证处确认", en: "Certificate of the result" }),
+    ("lottery-open", Bilingual { zh: "开设摇号", en: "Opening of a lottery" }),
+    ("lottery-void", Bilingual { zh: "摇号作废", en: "Voiding of an attempt" }),
+    ("mandate-grant", Bilingual { zh: "授权", en: "Mandate" }),
+    ("mandate-revoke", Bilingual { zh: "撤销授权", en: "Revocation of a mandate" }),
+    ("membership-change", Bilingual { zh: "成员变更", en: "Change of members" }),
+    ("membership-preparation", Bilingual { zh: "成员变更准备", en: "Preparation of a change of members" }),
+    ("membership-restart", Bilingual { zh: "灾难恢复", en: "Disaster recovery" }),
+    ("named-value", Bilingual { zh: "登记事项", en: "Value under a name" }),
+    ("objection", Bilingual { zh: "异议", en: "Objection" }),
+    ("order-rejection", Bilingual { zh: "拒绝赋码决定", en: "Rejection of an order" }),
+    ("promotion", Bilingual { zh: "候补递补", en: "Promotion from the waiting list" }),
+    ("recognition", Bilingual { zh: "承认其他账本", en: "Recognition of another ledger" }),
+    ("recognition-revoke", Bilingual { zh: "撤销承认", en: "End of a recognition" }),
+    ("redemption", Bilingual { zh: "领取名额", en: "Redemption of a prize" }),
+    ("region-rule", Bilingual { zh: "地区规则", en: "Rules of a region" }),
+    ("roster-chunk", Bilingual { zh: "登记申请人", en: "Registration of applicants" }),
+    ("roster-correction", Bilingual { zh: "更正名单", en: "Correction of the list" }),
+    ("roster-freeze", Bilingual { zh: "锁定名单", en: "Lock of the list" }),
+    ("rules-change", Bilingual { zh: "升级规则", en: "Change of the rules" }),
+    ("ruling", Bilingual { zh: "异议处理决定", en: "Ruling on an objection" }),
+    ("seed-contribution", Bilingual { zh: "提交随机数", en: "Contribution" }),
+    ("status-chunk", Bilingual { zh: "赋码决定所列的健康码", en: "Codes of an order" }),
+    ("status-order", Bilingual { zh: "赋码决定", en: "Order" }),
+    ("transaction", Bilingual { zh: "登记事务", en: "Register transaction" }),
+    ("unit-choices", Bilingual { zh: "选房", en: "Choices of winners" }),
+    ("unspecified", Bilingual { zh: "未选择", en: "Not chosen" }),
 ]);
 
 /// The group `party` of the table.
 pub static PARTY: Group = Group(&[
-    (
-        "beacon-holder",
-        Bilingual {
-            zh: "持有随机数来源密钥的人",
-            en: "the holder of the beacon's key",
-        },
-    ),
-    (
-        "contributors",
-        Bilingual {
-            zh: "各参与单位",
-            en: "the contributors",
-        },
-    ),
-    (
-        "institution",
-        Bilingual {
-            zh: "一家机构",
-            en: "an institution",
-        },
-    ),
-    (
-        "notary",
-        Bilingual {
-            zh: "公证处",
-            en: "the notary",
-        },
-    ),
-    (
-        "notary-or-registrar",
-        Bilingual {
-            zh: "公证处或登记单位",
-            en: "the notary or the registrar",
-        },
-    ),
-    (
-        "registrar",
-        Bilingual {
-            zh: "登记单位",
-            en: "the registrar",
-        },
-    ),
+    ("beacon-holder", Bilingual { zh: "持有随机数来源密钥的人", en: "the holder of the beacon's key" }),
+    ("contributors", Bilingual { zh: "各参与单位", en: "the contributors" }),
+    ("institution", Bilingual { zh: "一家机构", en: "an institution" }),
+    ("notary", Bilingual { zh: "公证处", en: "the notary" }),
+    ("notary-or-registrar", Bilingual { zh: "公证处或登记单位", en: "the notary or the registrar" }),
+    ("registrar", Bilingual { zh: "登记单位", en: "the registrar" }),
 ]);
 
 /// The group `prize` of the table.
 pub static PRIZE: Group = Group(&[
-    (
-        "lapsed",
-        Bilingual {
-            zh: "领取期限已过",
-            en: "not redeemed in time",
-        },
-    ),
-    (
-        "off-ledger",
-        Bilingual {
-            zh: "领取不记入账本",
-            en: "handed over without the ledger",
-        },
-    ),
-    (
-        "redeemable",
-        Bilingual {
-            zh: "可以领取",
-            en: "can be redeemed",
-        },
-    ),
-    (
-        "redeemed",
-        Bilingual {
-            zh: "已领取",
-            en: "redeemed",
-        },
-    ),
-    (
-        "uncertified",
-        Bilingual {
-            zh: "尚未确认",
-            en: "not certified yet",
-        },
-    ),
+    ("lapsed", Bilingual { zh: "领取期限已过", en: "not redeemed in time" }),
+    ("off-ledger", Bilingual { zh: "领取不记入账本", en: "handed over without the ledger" }),
+    ("redeemable", Bilingual { zh: "可以领取", en: "can be redeemed" }),
+    ("redeemed", Bilingual { zh: "已领取", en: "redeemed" }),
+    ("uncertified", Bilingual { zh: "尚未确认", en: "not certified yet" }),
 ]);
 
 /// The group `question` of the table.
 pub static QUESTION: Group = Group(&[
-    (
-        "annulled",
-        Bilingual {
-            zh: "是否有针对整次摇号的异议成立",
-            en: "whether an objection against the whole draw was upheld",
-        },
-    ),
-    (
-        "body",
-        Bilingual {
-            zh: "记录的内容是什么：证明里没有",
-            en: "what the entry says: the proof does not contain it",
-        },
-    ),
-    (
-        "closed-seed",
-        Bilingual {
-            zh: "各参与单位是否与登记单位或公证处串通挑选了结果：这次摇号没有使用公共随机数",
-            en: "whether the contributors chose the result together with the registrar or the notary: there is no beacon",
-        },
-    ),
-    (
-        "concurrent-draws",
-        Bilingual {
-            zh: "主办方是否同时进行了其他摇号：较早开设的摇号，只能证明哪些摇号已摇出而未确认",
-            en: "whether the organiser ran other lotteries at the same time: older lotteries prove only the draws that are not certified",
-        },
-    ),
-    (
-        "earlier-versions",
-        Bilingual {
-            zh: "较早版本的内容是什么",
-            en: "what the earlier versions say",
-        },
-    ),
-    (
-        "handed-over",
-        Bilingual {
-            zh: "选定的房源是否已经交付",
-            en: "whether the chosen flat was handed over",
-        },
-    ),
-    (
-        "holder-key",
-        Bilingual {
-            zh: "领取的是否是中签者本人：生成领取密钥的一方（例如登记单位）也能签名",
-            en: "whether the winner redeemed the prize: whoever made the holder key, such as the registrar, could have signed",
-        },
-    ),
-    (
-        "later-changes",
-        Bilingual {
-            zh: "这份证明生成之后是否有变化",
-            en: "what changed after the proof was made",
-        },
-    ),
-    (
-        "later-versions",
-        Bilingual {
-            zh: "这个内容现在是否仍然有效：它可能已被新的版本（例如撤销）取代",
-            en: "whether this value still holds: a later version, such as a revocation, may have replaced it",
-        },
-    ),
-    (
-        "ledger-time",
-        Bilingual {
-            zh: "账本上的时间是否准确：时间由主持账本的节点设定，可能偏慢",
-            en: "whether the ledger's times are right: the leader sets them, and they may be behind",
-        },
-    ),
-    (
-        "notice-published",
-        Bilingual {
-            zh: "有关单位是否在公示期内公布了名单",
-            en: "whether the office published the names on the list in the notice period",
-        },
-    ),
-    (
-        "omissions",
-        Bilingual {
-            zh: "提交过的记录是否都已记入账本",
-            en: "whether a submitted entry was left out",
-        },
-    ),
-    (
-        "one-institution",
-        Bilingual {
-            zh: "唯一的参与单位是否挑选了结果：它一家就能做到",
-            en: "whether the only contributing institution chose the result: it could do so alone",
-        },
-    ),
-    (
-        "other-draws",
-        Bilingual {
-            zh: "同一件事是否只摇了这一场：主办方还有其他同时进行或未经确认的摇号",
-            en: "whether this is the only draw for its event: the organiser has others that ran at the same time or are not certified",
-        },
-    ),
-    (
-        "other-draws-unknown",
-        Bilingual {
-            zh: "主办方是否还有已摇出而未确认的摇号",
-            en: "whether the organiser has other draws that are not certified",
-        },
-    ),
-    (
-        "other-ranks",
-        Bilingual {
-            zh: "其他人的名次是否正确：重新计算摇号可以核对",
-            en: "whether everybody else's rank is right: repeating the draw shows that",
-        },
-    ),
-    (
-        "private-beacon",
-        Bilingual {
-            zh: "是否有人提前知道结果：随机数来源是非公共的，持有其密钥的人能提前知道",
-            en: "whether somebody knew the seed in advance: the beacon is private",
-        },
-    ),
-    (
-        "record-incomplete",
-        Bilingual {
-            zh: "更换房源、补选、放弃和递补是否有遗漏：较早开设的摇号，公开记录不能表明这一点",
-            en: "whether a replaced flat, late choice, renunciation or promotion is missing: records of older lotteries do not show that",
-        },
-    ),
-    (
-        "renewals",
-        Bilingual {
-            zh: "健康码是否曾经过期，后来才续期",
-            en: "whether the code had expired for a time, and was renewed later",
-        },
-    ),
-    (
-        "renunciation",
-        Bilingual {
-            zh: "书面放弃是否出自中签者本人：这由两家单位记录",
-            en: "whether the winner wrote the renunciation: two institutions recorded it",
-        },
-    ),
-    (
-        "replacements",
-        Bilingual {
-            zh: "选定的房源是否被更换过：较早开设的摇号，证明里只有最后一套",
-            en: "whether a chosen flat was replaced: proofs of older lotteries show only the last one",
-        },
-    ),
-    (
-        "roster",
-        Bilingual {
-            zh: "名单上的人是否都有资格，是否有人被漏登",
-            en: "whether the list contains the right people",
-        },
-    ),
-    (
-        "transaction-values",
-        Bilingual {
-            zh: "这个事务的名称和内容是什么：它的回执里只有它们的指纹",
-            en: "what the names and values of this transaction are: its receipt has only their hashes",
-        },
-    ),
-    (
-        "truth",
-        Bilingual {
-            zh: "记录的内容是否属实",
-            en: "whether what was recorded is true",
-        },
-    ),
-    (
-        "value",
-        Bilingual {
-            zh: "不公开或已清除的内容是什么",
-            en: "what the withheld or erased values are",
-        },
-    ),
+    ("annulled", Bilingual { zh: "是否有针对整次摇号的异议成立", en: "whether an objection against the whole draw was upheld" }),
+    ("body", Bilingual { zh: "记录的内容是什么：证明里没有", en: "what the entry says: the proof does not contain it" }),
+    ("closed-seed", Bilingual { zh: "各参与单位是否与登记单位或公证处串通挑选了结果：这次摇号没有使用公共随机数", en: "whether the contributors chose the result together with the registrar or the notary: there is no beacon" }),
+    ("concurrent-draws", Bilingual { zh: "主办方是否同时进行了其他摇号：较早开设的摇号，只能证明哪些摇号已摇出而未确认", en: "whether the organiser ran other lotteries at the same time: older lotteries prove only the draws that are not certified" }),
+    ("earlier-versions", Bilingual { zh: "较早版本的内容是什么", en: "what the earlier versions say" }),
+    ("handed-over", Bilingual { zh: "选定的房源是否已经交付", en: "whether the chosen flat was handed over" }),
+    ("holder-key", Bilingual { zh: "领取的是否是中签者本人：生成领取密钥的一方（例如登记单位）也能签名", en: "whether the winner redeemed the prize: whoever made the holder key, such as the registrar, could have signed" }),
+    ("later-changes", Bilingual { zh: "这份证明生成之后是否有变化", en: "what changed after the proof was made" }),
+    ("later-versions", Bilingual { zh: "这个内容现在是否仍然有效：它可能已被新的版本（例如撤销）取代", en: "whether this value still holds: a later version, such as a revocation, may have replaced it" }),
+    ("ledger-time", Bilingual { zh: "账本上的时间是否准确：时间由主持账本的节点设定，可能偏慢", en: "whether the ledger's times are right: the leader sets them, and they may be behind" }),
+    ("notice-published", Bilingual { zh: "有关单位是否在公示期内公布了名单", en: "whether the office published the names on the list in the notice period" }),
+    ("omissions", Bilingual { zh: "提交过的记录是否都已记入账本", en: "whether a submitted entry was left out" }),
+    ("one-institution", Bilingual { zh: "唯一的参与单位是否挑选了结果：它一家就能做到", en: "whether the only contributing institution chose the result: it could do so alone" }),
+    ("other-draws", Bilingual { zh: "同一件事是否只摇了这一场：主办方还有其他同时进行或未经确认的摇号", en: "whether this is the only draw for its event: the organiser has others that ran at the same time or are not certified" }),
+    ("other-draws-unknown", Bilingual { zh: "主办方是否还有已摇出而未确认的摇号", en: "whether the organiser has other draws that are not certified" }),
+    ("other-ranks", Bilingual { zh: "其他人的名次是否正确：重新计算摇号可以核对", en: "whether everybody else's rank is right: repeating the draw shows that" }),
+    ("private-beacon", Bilingual { zh: "是否有人提前知道结果：随机数来源是非公共的，持有其密钥的人能提前知道", en: "whether somebody knew the seed in advance: the beacon is private" }),
+    ("record-incomplete", Bilingual { zh: "更换房源、补选、放弃和递补是否有遗漏：较早开设的摇号，公开记录不能表明这一点", en: "whether a replaced flat, late choice, renunciation or promotion is missing: records of older lotteries do not show that" }),
+    ("renewals", Bilingual { zh: "健康码是否曾经过期，后来才续期", en: "whether the code had expired for a time, and was renewed later" }),
+    ("renunciation", Bilingual { zh: "书面放弃是否出自中签者本人：这由两家单位记录", en: "whether the winner wrote the renunciation: two institutions recorded it" }),
+    ("replacements", Bilingual { zh: "选定的房源是否被更换过：较早开设的摇号，证明里只有最后一套", en: "whether a chosen flat was replaced: proofs of older lotteries show only the last one" }),
+    ("roster", Bilingual { zh: "名单上的人是否都有资格，是否有人被漏登", en: "whether the list contains the right people" }),
+    ("transaction-values", Bilingual { zh: "这个事务的名称和内容是什么：它的回执里只有它们的指纹", en: "what the names and values of this transaction are: its receipt has only their hashes" }),
+    ("truth", Bilingual { zh: "记录的内容是否属实", en: "whether what was recorded is true" }),
+    ("value", Bilingual { zh: "不公开或已清除的内容是什么", en: "what the withheld or erased values are" }),
 ]);
 
 /// The group `reject_reason` of the table.
 pub static REJECT_REASON: Group = Group(&[
-    (
-        "allowance-spent",
-        Bilingual {
-            zh: "该单位本小时可提交的记录数已用完。请稍后再试。",
-            en: "The author's hourly quota of recorded or rejected entries is used up.",
-        },
-    ),
-    (
-        "appeal-by-party",
-        Bilingual {
-            zh: "对这个健康码和这项赋码决定已经有过申诉。赋码机关和批准单位不能再提出，请到其他单位申诉。",
-            en: "An authority, or an approver of the order, can file only the first appeal for a code against it. Another office has to file this one.",
-        },
-    ),
-    (
-        "appeal-decided",
-        Bilingual {
-            zh: "这项申诉已有处理结果。",
-            en: "The appeal was decided before.",
-        },
-    ),
-    (
-        "appeal-open",
-        Bilingual {
-            zh: "对这项赋码决定的申诉已在处理中。",
-            en: "An appeal for this code against this order is open already.",
-        },
-    ),
-    (
-        "appeal-unknown",
-        Bilingual {
-            zh: "没有这项申诉。",
-            en: "The ledger has no such appeal.",
-        },
-    ),
-    (
-        "approval-missing",
-        Bilingual {
-            zh: "还缺少必需的签名。",
-            en: "An approval that the rule asks for is missing.",
-        },
-    ),
-    (
-        "approval-unexpected",
-        Bilingual {
-            zh: "多了一个规则不需要的签名。",
-            en: "An approval is present that the rule does not ask for.",
-        },
-    ),
-    (
-        "attempt-tainted",
-        Bilingual {
-            zh: "对整次摇号的异议已成立，这一次只能作废。",
-            en: "An objection against the whole attempt was upheld: the attempt can only be voided.",
-        },
-    ),
-    (
-        "author-key-taken",
-        Bilingual {
-            zh: "这个密钥属于或曾属于另一家单位。每家单位要用自己的密钥。",
-            en: "The key belongs or belonged to an author or a member. Each needs a key of its own.",
-        },
-    ),
-    (
-        "author-needed",
-        Bilingual {
-            zh: "没有这家单位，成员机构就无法满足签名规则。请更换它的密钥。",
-            en: "Without this author the members could not satisfy the policy any more: replace its key instead.",
-        },
-    ),
-    (
-        "author-revoked",
-        Bilingual {
-            zh: "该单位的密钥已经撤销。",
-            en: "The author's key is revoked already.",
-        },
-    ),
-    (
-        "author-unknown",
-        Bilingual {
-            zh: "没有这家单位。",
-            en: "No author has this id. An author's id is the first key that it signed with.",
-        },
-    ),
-    (
-        "batch-mismatch",
-        Bilingual {
-            zh: "这些结果与摇号算出的不一致。",
-            en: "The serials are not those that the draw gives.",
-        },
-    ),
-    (
-        "batch-out-of-order",
-        Bilingual {
-            zh: "应先公布另一批结果，或结果已全部公布。",
-            en: "Another batch is next, or all batches are published.",
-        },
-    ),
-    (
-        "beacon-close-not-certified",
-        Bilingual {
-            zh: "账本还不能证明：参与截止时没有人能知道公共随机数。",
-            en: "The chain has no certificate which shows that contributions closed before the round was public.",
-        },
-    ),
-    (
-        "beacon-invalid",
-        Bilingual {
-            zh: "公共随机数的签名不正确。",
-            en: "The signature is not the beacon's for this round.",
-        },
-    ),
-    (
-        "beacon-unknown",
-        Bilingual {
-            zh: "账本没有登记规则中的公共随机数来源。",
-            en: "In a lottery's rules: the genesis lists no beacon with this chain hash.",
-        },
-    ),
-    (
-        "beacon-wrong-round",
-        Bilingual {
-            zh: "这不是本次摇号约定的那一期公共随机数。",
-            en: "The round is not the one that the lottery pinned.",
-        },
-    ),
-    (
-        "body-malformed",
-        Bilingual {
-            zh: "内容的格式不对。",
-            en: "The body is not the canonical encoding of the message that its kind requires.",
-        },
-    ),
-    (
-        "check-in-time",
-        Bilingual {
-            zh: "签到的时间晚于现在，或太早。",
-            en: "observed_at_ms is later than the block's timestamp, or too long before it.",
-        },
-    ),
-    (
-        "check-in-wrong-station",
-        Bilingual {
-            zh: "地区规则没有列出这个签到点。",
-            en: "The region's rule does not list the author as a station.",
-        },
-    ),
-    (
-        "choice-not-possible",
-        Bilingual {
-            zh: "这一编号没有名额，或已经选过。",
-            en: "The row has no prize, or has chosen already.",
-        },
-    ),
-    (
-        "choice-out-of-turn",
-        Bilingual {
-            zh: "现在轮到另一位中签者选择。",
-            en: "It is another winner's turn to choose.",
-        },
-    ),
-    (
-        "code-exists",
-        Bilingual {
-            zh: "其中一个健康码已经发放过。",
-            en: "One of the health codes was issued before.",
-        },
-    ),
-    (
-        "code-other-region",
-        Bilingual {
-            zh: "有健康码属于另一个地区。",
-            en: "The health code belongs to another region.",
-        },
-    ),
-    (
-        "code-stale-sequence",
-        Bilingual {
-            zh: "有健康码在此期间已被改变。请重新起草。",
-            en: "A health code has another sequence than the order expects: it was changed in the meantime.",
-        },
-    ),
-    (
-        "code-unknown",
-        Bilingual {
-            zh: "其中一个健康码从未发放。",
-            en: "One of the health codes was never issued.",
-        },
-    ),
-    (
-        "contribution-invalid",
-        Bilingual {
-            zh: "参与单位的签名不正确。",
-            en: "The BLS signature is not valid over this lottery's contribution message.",
-        },
-    ),
-    (
-        "contribution-late",
-        Bilingual {
-            zh: "参与时间已经截止。",
-            en: "The block's timestamp is later than the close of contributions.",
-        },
-    ),
-    (
-        "contribution-twice",
-        Bilingual {
-            zh: "这家单位已经参与过了。",
-            en: "This contributor has already contributed to this attempt.",
-        },
-    ),
-    (
-        "contributor-unknown",
-        Bilingual {
-            zh: "规则中没有这家参与单位，或它的密钥没有登记。",
-            en: "In a lottery's rules: no member and no author is registered with this name and seed key. In a contribution: the lottery has no such contributor, or has dropped it.",
-        },
-    ),
-    (
-        "correction-unknown",
-        Bilingual {
-            zh: "要更正的赋码决定不存在，或属于另一个地区。",
-            en: "The order to be corrected is unknown, or of another region.",
-        },
-    ),
-    (
-        "decision-wrong-office",
-        Bilingual {
-            zh: "该单位在这个地区不负责处理申诉。",
-            en: "The author does not have the role that decides appeals in this region.",
-        },
-    ),
-    (
-        "document-not-recorded",
-        Bilingual {
-            zh: "所引用的文件还没有记入账本。",
-            en: "The document that the entry cites, or has to cite, is not on the ledger as evidence.",
-        },
-    ),
-    (
-        "edition-too-early",
-        Bilingual {
-            zh: "账本目前的规则版本还没有这种记录。成员机构须先升级规则。",
-            en: "The ledger's rules do not know this kind of entry yet: its members have to change to a later edition first.",
-        },
-    ),
-    (
-        "erasure-not-allowed",
-        Bilingual {
-            zh: "这条记录的内容是公开的、空的，或必须保留。",
-            en: "The body is public, empty, or of a kind that must be kept.",
-        },
-    ),
-    (
-        "erasure-too-early",
-        Bilingual {
-            zh: "所属的赋码决定还没有生效。",
-            en: "The chunk's order has not taken effect.",
-        },
-    ),
-    (
-        "erasure-too-far",
-        Bilingual {
-            zh: "要清除到的区块还不存在，或者不早于所填的时间。",
-            en: "The last block of the erasure does not exist yet, or is not older than the erasure says.",
-        },
-    ),
-    (
-        "erasure-twice",
-        Bilingual {
-            zh: "这条记录的内容已经清除。",
-            en: "The body is erased already.",
-        },
-    ),
-    (
-        "erasure-unknown",
-        Bilingual {
-            zh: "账本上没有这条记录。",
-            en: "No earlier block has recorded this entry.",
-        },
-    ),
-    (
-        "evidence-exists",
-        Bilingual {
-            zh: "这份文件已经记入账本。",
-            en: "The document is on the ledger already.",
-        },
-    ),
-    (
-        "expired",
-        Bilingual {
-            zh: "已超过提交期限。请重新起草。",
-            en: "The block's timestamp is later than the entry's not_after_ms.",
-        },
-    ),
-    (
-        "field-out-of-range",
-        Bilingual {
-            zh: "有一项内容超出允许的范围。",
-            en: "A field is outside of its allowed range.",
-        },
-    ),
-    (
-        "hearing-required",
-        Bilingual {
-            zh: "已有其他中签者在这一户之后选房。须先记录针对这一户的异议，申辩期满后才能更换或收回其房源。",
-            en: "Another winner has chosen since. The row can lose its unit only after an objection against it, and the period in which it can answer.",
-        },
-    ),
-    (
-        "idempotency-key-used",
-        Bilingual {
-            zh: "该单位已经用同一个防重复编号提交过记录。",
-            en: "The author has recorded an entry with this idempotency key before.",
-        },
-    ),
-    (
-        "lotteries-too-many",
-        Bilingual {
-            zh: "正在进行的摇号太多。请等其中一次截止后再试。",
-            en: "Too many lotteries are taking contributions: wait until one of them has closed.",
-        },
-    ),
-    (
-        "lottery-exists",
-        Bilingual {
-            zh: "这次摇号已经存在。",
-            en: "A lottery with this id exists.",
-        },
-    ),
-    (
-        "lottery-unknown",
-        Bilingual {
-            zh: "没有这次摇号。",
-            en: "No lottery has this id.",
-        },
-    ),
-    (
-        "lottery-wrong-attempt",
-        Bilingual {
-            zh: "摇号已进入另一次。",
-            en: "The lottery is in another attempt.",
-        },
-    ),
-    (
-        "lottery-wrong-office",
-        Bilingual {
-            zh: "规则规定这一步由另一家单位完成。",
-            en: "Only the author that the lottery's rules name for this task may submit the entry.",
-        },
-    ),
-    (
-        "lottery-wrong-stage",
-        Bilingual {
-            zh: "摇号目前所处的阶段不能做这一步。",
-            en: "The lottery's stage does not allow this entry.",
-        },
-    ),
-    (
-        "mandate-unknown",
-        Bilingual {
-            zh: "该部门在这个地区没有有效的授权。",
-            en: "This authority has no mandate in force for this region.",
-        },
-    ),
-    (
-        "mandate-wrong-granter",
-        Bilingual {
-            zh: "该单位不能发出授权。",
-            en: "The author is not a granter of mandates.",
-        },
-    ),
-    (
-        "membership-address",
-        Bilingual {
-            zh: "有节点地址无法连接，或两家成员机构用了同一地址。",
-            en: "A new address cannot be dialled, or two members have the same one.",
-        },
-    ),
-    (
-        "membership-key-taken",
-        Bilingual {
-            zh: "有密钥已被其他成员机构或单位用过。",
-            en: "A cosigning or governance key was used by another member or author before.",
-        },
-    ),
-    (
-        "membership-no-restart",
-        Bilingual {
-            zh: "灾难恢复不能作为记录提交。新成员从备份启动时才会执行。",
-            en: "A disaster recovery cannot be submitted as an entry. New members apply it when they start from a backup.",
-        },
-    ),
-    (
-        "membership-not-prepared",
-        Bilingual {
-            zh: "这项成员变更不是已准备的那一项：它已被撤回、替换，或已经生效。",
-            en: "This change of members is not the prepared one: it was withdrawn, replaced or made already.",
-        },
-    ),
-    (
-        "membership-pending",
-        Bilingual {
-            zh: "上一次成员变更还没有得到认证。请稍后再试。",
-            en: "The chain does not carry the certificate of the previous change of members yet.",
-        },
-    ),
-    (
-        "membership-policy",
-        Bilingual {
-            zh: "新的签名规则无法满足，或一家机构就能破坏它。",
-            en: "The next set's policy can never be satisfied, or one institution alone could break it.",
-        },
-    ),
-    (
-        "membership-raft-id",
-        Bilingual {
-            zh: "成员编号不对。",
-            en: "A raft_id is neither 0 nor that of a current member of the same institution, or is out of order.",
-        },
-    ),
-    (
-        "membership-stale-epoch",
-        Bilingual {
-            zh: "另一次成员变更先完成了。请重新起草。",
-            en: "The next set's epoch is not the current epoch + 1: another change came first.",
-        },
-    ),
-    (
-        "membership-unchanged",
-        Bilingual {
-            zh: "成员和签名规则与现在的相同。",
-            en: "Members and policy are the current ones.",
-        },
-    ),
-    (
-        "membership-unsound",
-        Bilingual {
-            zh: "有成员机构的资料不对，或两家成员机构用了同一密钥。",
-            en: "A member has an invalid field, two members share a key, or an author with the same key has another name.",
-        },
-    ),
-    (
-        "membership-wrong-office",
-        Bilingual {
-            zh: "签名密钥不是现任成员机构的。",
-            en: "The author is not the governance key of a current member, or withdraws a prepared change that it did not sign.",
-        },
-    ),
-    (
-        "not-after-too-far",
-        Bilingual {
-            zh: "提交期限太长，超过账本允许的范围。",
-            en: "not_after_ms is further ahead than the ledger's max_entry_lifetime_ms allows.",
-        },
-    ),
-    (
-        "notice-period",
-        Bilingual {
-            zh: "名单的公示时间还没有达到规则的要求。",
-            en: "The roster has not been public for as long as the lottery's rules say.",
-        },
-    ),
-    (
-        "objection-late",
-        Bilingual {
-            zh: "异议期已过。结果确认后，只能对具体的人提出异议。",
-            en: "The period for objections is over. Against a certified result only single rows can be objected to.",
-        },
-    ),
-    (
-        "objection-ruled",
-        Bilingual {
-            zh: "这项异议已有处理决定。",
-            en: "The objection has a ruling already.",
-        },
-    ),
-    (
-        "objection-unknown",
-        Bilingual {
-            zh: "没有这项异议。",
-            en: "The lottery has no such objection. In a lottery opened before edition 3: this attempt has none.",
-        },
-    ),
-    (
-        "objections-open",
-        Bilingual {
-            zh: "异议期还没有结束，或还有异议没有处理。",
-            en: "The period for objections is not over, or an objection has no ruling yet.",
-        },
-    ),
-    (
-        "objections-too-many",
-        Bilingual {
-            zh: "未处理和已成立的异议太多。请先处理，或对整次摇号提出异议。",
-            en: "The lottery has as many open and upheld objections as one void can take over. Decide open ones first, or object to the attempt as a whole.",
-        },
-    ),
-    (
-        "order-chunk-out-of-order",
-        Bilingual {
-            zh: "应先提交另一部分，或健康码的顺序不对。",
-            en: "Another chunk is next, or the codes do not follow those of the chunk before.",
-        },
-    ),
-    (
-        "order-complete",
-        Bilingual {
-            zh: "这项赋码决定的内容已经齐全。",
-            en: "The order has all of its chunks.",
-        },
-    ),
-    (
-        "order-mismatch",
-        Bilingual {
-            zh: "各部分合起来与赋码决定写明的数量或内容不一致。",
-            en: "The chunks do not add up to the order's count or root.",
-        },
-    ),
-    (
-        "order-not-in-effect",
-        Bilingual {
-            zh: "这项赋码决定没有生效。",
-            en: "The order has not taken effect.",
-        },
-    ),
-    (
-        "order-rejection-exists",
-        Bilingual {
-            zh: "该地区此前已拒绝这项赋码决定。",
-            en: "This region has rejected this order before.",
-        },
-    ),
-    (
-        "order-rejection-unknown",
-        Bilingual {
-            zh: "该地区没有拒绝这项赋码决定，无需撤回。",
-            en: "This region does not reject this order, so there is no rejection to end.",
-        },
-    ),
-    (
-        "order-unknown",
-        Bilingual {
-            zh: "没有这项赋码决定。",
-            en: "The ledger has no such order.",
-        },
-    ),
-    (
-        "outside-mandate",
-        Bilingual {
-            zh: "没有有效的授权同时涵盖这个部门、理由、状态、地区和期限。",
-            en: "No mandate in force covers authority, reason, status, region and duration.",
-        },
-    ),
-    (
-        "promotion-mismatch",
-        Bilingual {
-            zh: "这些人不是候补名单上的下一位。",
-            en: "The serials are not the next ones of the waiting list.",
-        },
-    ),
-    (
-        "promotion-not-free",
-        Bilingual {
-            zh: "这个名额没有空出：没有异议处理决定取消它，也还可以领取或已经领取。",
-            en: "A prize is not free: no ruling struck its row, and it can still be redeemed or was redeemed.",
-        },
-    ),
-    (
-        "recognition-unknown",
-        Bilingual {
-            zh: "该地区没有承认这个账本。",
-            en: "This region does not recognise this ledger.",
-        },
-    ),
-    (
-        "redemption-code-expired",
-        Bilingual {
-            zh: "领取码已过期。请重新出示。",
-            en: "The holder signed too long before the block's timestamp, or too far after it.",
-        },
-    ),
-    (
-        "redemption-holder-invalid",
-        Bilingual {
-            zh: "领取码的签名与这个柜台或时间不符。",
-            en: "The signature is not the holder's for this shop and time.",
-        },
-    ),
-    (
-        "redemption-not-a-winner",
-        Bilingual {
-            zh: "这一编号没有中签，或已失去名额。",
-            en: "The row did not win, or has lost its prize.",
-        },
-    ),
-    (
-        "redemption-twice",
-        Bilingual {
-            zh: "已经领取过了。",
-            en: "The prize was redeemed before.",
-        },
-    ),
-    (
-        "redemption-window",
-        Bilingual {
-            zh: "领取期限已过，或规则没有规定领取。",
-            en: "The time to redeem the prize is over, or the rules provide for none.",
-        },
-    ),
-    (
-        "redemption-wrong-row",
-        Bilingual {
-            zh: "凭证的内容与锁定的名单不一致。",
-            en: "Identity hash, holder key, tag, tier, weight and path do not lead to the frozen roster's root.",
-        },
-    ),
-    (
-        "region-rule-missing",
-        Bilingual {
-            zh: "该地区没有规则，或规则没有规定这一项。",
-            en: "The region has no rule, or its rule does not provide for this.",
-        },
-    ),
-    (
-        "role-not-allowed",
-        Bilingual {
-            zh: "签名单位的角色不能提交这种记录。",
-            en: "The author's role may not submit this kind of entry.",
-        },
-    ),
-    (
-        "roster-duplicate-tag",
-        Bilingual {
-            zh: "有人在名单上出现了两次。",
-            en: "A tag is in the chunk twice, or on the roster already.",
-        },
-    ),
-    (
-        "roster-final",
-        Bilingual {
-            zh: "名单不能再更正：规则没有公示期，或摇号已经开始。",
-            en: "The roster cannot be corrected: the lottery's rules have no notice period, or the seed has begun.",
-        },
-    ),
-    (
-        "roster-full",
-        Bilingual {
-            zh: "名单的人数或签数超过规则的上限。",
-            en: "The roster would have more rows or tickets than allowed.",
-        },
-    ),
-    (
-        "roster-mismatch",
-        Bilingual {
-            zh: "名单与账本上的不一致。",
-            en: "The root or the number of rows differs from what the nodes computed.",
-        },
-    ),
-    (
-        "roster-seen",
-        Bilingual {
-            zh: "这份名单的摇号结果已经有人看到。现在只有异议处理决定才能取消名额。",
-            en: "People have seen a draw of this roster. Only a ruling can take a prize from a row now.",
-        },
-    ),
-    (
-        "roster-serial-gap",
-        Bilingual {
-            zh: "登记的序号不连续。",
-            en: "first_serial is not the next free serial.",
-        },
-    ),
-    (
-        "rules-out-of-order",
-        Bilingual {
-            zh: "规则版本不是下一个版本，或生效的位置已经过去。",
-            en: "rules_version is not the current one + 1, or from_height is not ahead.",
-        },
-    ),
-    (
-        "ruling-early",
-        Bilingual {
-            zh: "要等有关的人可以答复的期限过后，异议才能认定成立。",
-            en: "An objection can be upheld only after the rules' objection period, in which those concerned can answer.",
-        },
-    ),
-    (
-        "signer-unknown",
-        Bilingual {
-            zh: "签名密钥不属于任何已登记的单位，或已更换、撤销。",
-            en: "A signer's key belongs to no author, or was replaced or revoked.",
-        },
-    ),
-    (
-        "subject-mismatch",
-        Bilingual {
-            zh: "信封上写的对象与内容不一致。",
-            en: "The envelope's subject is not what the body is about.",
-        },
-    ),
-    (
-        "test-draw",
-        Bilingual {
-            zh: "这是测试摇号，结果不会确认。",
-            en: "The lottery is a test draw, which is never certified.",
-        },
-    ),
-    (
-        "unit-taken",
-        Bilingual {
-            zh: "这套房源已被另一位中签者选定。",
-            en: "Another winner has chosen this unit.",
-        },
-    ),
-    (
-        "unit-unknown",
-        Bilingual {
-            zh: "房源清单上没有这个房号。",
-            en: "The unit is not on the list to which the lottery committed.",
-        },
-    ),
-    (
-        "unspecified",
-        Bilingual {
-            zh: "没有被拒绝。",
-            en: "Not rejected.",
-        },
-    ),
-    (
-        "version-conflict",
-        Bilingual {
-            zh: "这个名称已经有了更新的版本。请先查看最新内容。",
-            en: "The version is not the next one under this name: another entry came first.",
-        },
-    ),
-    (
-        "void-not-absent",
-        Bilingual {
-            zh: "被列为缺席的单位没有缺席，或还有时间参与。",
-            en: "A contributor that the void names as absent is not absent, or still has time to contribute.",
-        },
-    ),
-    (
-        "void-round-pending",
-        Bilingual {
-            zh: "公共随机数可能已经公布。请先记入账本，再作废。",
-            en: "The pinned round may be public already: record it first, so that the ranking is known before the void.",
-        },
-    ),
+    ("allowance-spent", Bilingual { zh: "该单位本小时可提交的记录数已用完。请稍后再试。", en: "The author's hourly quota of recorded or rejected entries is used up." }),
+    ("appeal-by-party", Bilingual { zh: "对这个健康码和这项赋码决定已经有过申诉。赋码机关和批准单位不能再提出，请到其他单位申诉。", en: "An authority, or an approver of the order, can file only the first appeal for a code against it. Another office has to file this one." }),
+    ("appeal-decided", Bilingual { zh: "这项申诉已有处理结果。", en: "The appeal was decided before." }),
+    ("appeal-open", Bilingual { zh: "对这项赋码决定的申诉已在处理中。", en: "An appeal for this code against this order is open already." }),
+    ("appeal-unknown", Bilingual { zh: "没有这项申诉。", en: "The ledger has no such appeal." }),
+    ("approval-missing", Bilingual { zh: "还缺少必需的签名。", en: "An approval that the rule asks for is missing." }),
+    ("approval-unexpected", Bilingual { zh: "多了一个规则不需要的签名。", en: "An approval is present that the rule does not ask for." }),
+    ("attempt-tainted", Bilingual { zh: "对整次摇号的异议已成立，这一次只能作废。", en: "An objection against the whole attempt was upheld: the attempt can only be voided." }),
+    ("author-key-taken", Bilingual { zh: "这个密钥属于或曾属于另一家单位。每家单位要用自己的密钥。", en: "The key belongs or belonged to an author or a member. Each needs a key of its own." }),
+    ("author-needed", Bilingual { zh: "没有这家单位，成员机构就无法满足签名规则。请更换它的密钥。", en: "Without this author the members could not satisfy the policy any more: replace its key instead." }),
+    ("author-revoked", Bilingual { zh: "该单位的密钥已经撤销。", en: "The author's key is revoked already." }),
+    ("author-unknown", Bilingual { zh: "没有这家单位。", en: "No author has this id. An author's id is the first key that it signed with." }),
+    ("batch-mismatch", Bilingual { zh: "这些结果与摇号算出的不一致。", en: "The serials are not those that the draw gives." }),
+    ("batch-out-of-order", Bilingual { zh: "应先公布另一批结果，或结果已全部公布。", en: "Another batch is next, or all batches are published." }),
+    ("beacon-close-not-certified", Bilingual { zh: "账本还不能证明：参与截止时没有人能知道公共随机数。", en: "The chain has no certificate which shows that contributions closed before the round was public." }),
+    ("beacon-invalid", Bilingual { zh: "公共随机数的签名不正确。", en: "The signature is not the beacon's for this round." }),
+    ("beacon-unknown", Bilingual { zh: "账本没有登记规则中的公共随机数来源。", en: "In a lottery's rules: the genesis lists no beacon with this chain hash." }),
+    ("beacon-wrong-round", Bilingual { zh: "这不是本次摇号约定的那一期公共随机数。", en: "The round is not the one that the lottery pinned." }),
+    ("body-malformed", Bilingual { zh: "内容的格式不对。", en: "The body is not the canonical encoding of the message that its kind requires." }),
+    ("check-in-time", Bilingual { zh: "签到的时间晚于现在，或太早。", en: "observed_at_ms is later than the block's timestamp, or too long before it." }),
+    ("check-in-wrong-station", Bilingual { zh: "地区规则没有列出这个签到点。", en: "The region's rule does not list the author as a station." }),
+    ("choice-not-possible", Bilingual { zh: "这一编号没有名额，或已经选过。", en: "The row has no prize, or has chosen already." }),
+    ("choice-out-of-turn", Bilingual { zh: "现在轮到另一位中签者选择。", en: "It is another winner's turn to choose." }),
+    ("code-exists", Bilingual { zh: "其中一个健康码已经发放过。", en: "One of the health codes was issued before." }),
+    ("code-other-region", Bilingual { zh: "有健康码属于另一个地区。", en: "The health code belongs to another region." }),
+    ("code-stale-sequence", Bilingual { zh: "有健康码在此期间已被改变。请重新起草。", en: "A health code has another sequence than the order expects: it was changed in the meantime." }),
+    ("code-unknown", Bilingual { zh: "其中一个健康码从未发放。", en: "One of the health codes was never issued." }),
+    ("contribution-invalid", Bilingual { zh: "参与单位的签名不正确。", en: "The BLS signature is not valid over this lottery's contribution message." }),
+    ("contribution-late", Bilingual { zh: "参与时间已经截止。", en: "The block's timestamp is later than the close of contributions." }),
+    ("contribution-twice", Bilingual { zh: "这家单位已经参与过了。", en: "This contributor has already contributed to this attempt." }),
+    ("contributor-unknown", Bilingual { zh: "规则中没有这家参与单位，或它的密钥没有登记。", en: "In a lottery's rules: no member and no author is registered with this name and seed key. In a contribution: the lottery has no such contributor, or has dropped it." }),
+    ("correction-unknown", Bilingual { zh: "要更正的赋码决定不存在，或属于另一个地区。", en: "The order to be corrected is unknown, or of another region." }),
+    ("decision-wrong-office", Bilingual { zh: "该单位在这个地区不负责处理申诉。", en: "The author does not have the role that decides appeals in this region." }),
+    ("document-not-recorded", Bilingual { zh: "所引用的文件还没有记入账本。", en: "The document that the entry cites, or has to cite, is not on the ledger as evidence." }),
+    ("edition-too-early", Bilingual { zh: "账本目前的规则版本还没有这种记录。成员机构须先升级规则。", en: "The ledger's rules do not know this kind of entry yet: its members have to change to a later edition first." }),
+    ("erasure-not-allowed", Bilingual { zh: "这条记录的内容是公开的、空的，或必须保留。", en: "The body is public, empty, or of a kind that must be kept." }),
+    ("erasure-too-early", Bilingual { zh: "所属的赋码决定还没有生效。", en: "The chunk's order has not taken effect." }),
+    ("erasure-too-far", Bilingual { zh: "要清除到的区块还不存在，或者不早于所填的时间。", en: "The last block of the erasure does not exist yet, or is not older than the erasure says." }),
+    ("erasure-twice", Bilingual { zh: "这条记录的内容已经清除。", en: "The body is erased already." }),
+    ("erasure-unknown", Bilingual { zh: "账本上没有这条记录。", en: "No earlier block has recorded this entry." }),
+    ("evidence-exists", Bilingual { zh: "这份文件已经记入账本。", en: "The document is on the ledger already." }),
+    ("expired", Bilingual { zh: "已超过提交期限。请重新起草。", en: "The block's timestamp is later than the entry's not_after_ms." }),
+    ("field-out-of-range", Bilingual { zh: "有一项内容超出允许的范围。", en: "A field is outside of its allowed range." }),
+    ("hearing-required", Bilingual { zh: "已有其他中签者在这一户之后选房。须先记录针对这一户的异议，申辩期满后才能更换或收回其房源。", en: "Another winner has chosen since. The row can lose its unit only after an objection against it, and the period in which it can answer." }),
+    ("idempotency-key-used", Bilingual { zh: "该单位已经用同一个防重复编号提交过记录。", en: "The author has recorded an entry with this idempotency key before." }),
+    ("lotteries-too-many", Bilingual { zh: "正在进行的摇号太多。请等其中一次截止后再试。", en: "Too many lotteries are taking contributions: wait until one of them has closed." }),
+    ("lottery-exists", Bilingual { zh: "这次摇号已经存在。", en: "A lottery with this id exists." }),
+    ("lottery-unknown", Bilingual { zh: "没有这次摇号。", en: "No lottery has this id." }),
+    ("lottery-wrong-attempt", Bilingual { zh: "摇号已进入另一次。", en: "The lottery is in another attempt." }),
+    ("lottery-wrong-office", Bilingual { zh: "规则规定这一步由另一家单位完成。", en: "Only the author that the lottery's rules name for this task may submit the entry." }),
+    ("lottery-wrong-stage", Bilingual { zh: "摇号目前所处的阶段不能做这一步。", en: "The lottery's stage does not allow this entry." }),
+    ("mandate-unknown", Bilingual { zh: "该部门在这个地区没有有效的授权。", en: "This authority has no mandate in force for this region." }),
+    ("mandate-wrong-granter", Bilingual { zh: "该单位不能发出授权。", en: "The author is not a granter of mandates." }),
+    ("membership-address", Bilingual { zh: "有节点地址无法连接，或两家成员机构用了同一地址。", en: "A new address cannot be dialled, or two members have the same one." }),
+    ("membership-key-taken", Bilingual { zh: "有密钥已被其他成员机构或单位用过。", en: "A cosigning or governance key was used by another member or author before." }),
+    ("membership-no-restart", Bilingual { zh: "灾难恢复不能作为记录提交。新成员从备份启动时才会执行。", en: "A disaster recovery cannot be submitted as an entry. New members apply it when they start from a backup." }),
+    ("membership-not-prepared", Bilingual { zh: "这项成员变更不是已准备的那一项：它已被撤回、替换，或已经生效。", en: "This change of members is not the prepared one: it was withdrawn, replaced or made already." }),
+    ("membership-pending", Bilingual { zh: "上一次成员变更还没有得到认证。请稍后再试。", en: "The chain does not carry the certificate of the previous change of members yet." }),
+    ("membership-policy", Bilingual { zh: "新的签名规则无法满足，或一家机构就能破坏它。", en: "The next set's policy can never be satisfied, or one institution alone could break it." }),
+    ("membership-raft-id", Bilingual { zh: "成员编号不对。", en: "A raft_id is neither 0 nor that of a current member of the same institution, or is out of order." }),
+    ("membership-stale-epoch", Bilingual { zh: "另一次成员变更先完成了。请重新起草。", en: "The next set's epoch is not the current epoch + 1: another change came first." }),
+    ("membership-unchanged", Bilingual { zh: "成员和签名规则与现在的相同。", en: "Members and policy are the current ones." }),
+    ("membership-unsound", Bilingual { zh: "有成员机构的资料不对，或两家成员机构用了同一密钥。", en: "A member has an invalid field, two members share a key, or an author with the same key has another name." }),
+    ("membership-wrong-office", Bilingual { zh: "签名密钥不是现任成员机构的。", en: "The author is not the governance key of a current member, or withdraws a prepared change that it did not sign." }),
+    ("not-after-too-far", Bilingual { zh: "提交期限太长，超过账本允许的范围。", en: "not_after_ms is further ahead than the ledger's max_entry_lifetime_ms allows." }),
+    ("notice-period", Bilingual { zh: "名单的公示时间还没有达到规则的要求。", en: "The roster has not been public for as long as the lottery's rules say." }),
+    ("objection-late", Bilingual { zh: "异议期已过。结果确认后，只能对具体的人提出异议。", en: "The period for objections is over. Against a certified result only single rows can be objected to." }),
+    ("objection-ruled", Bilingual { zh: "这项异议已有处理决定。", en: "The objection has a ruling already." }),
+    ("objection-unknown", Bilingual { zh: "没有这项异议。", en: "The lottery has no such objection. In a lottery opened before edition 3: this attempt has none." }),
+    ("objections-open", Bilingual { zh: "异议期还没有结束，或还有异议没有处理。", en: "The period for objections is not over, or an objection has no ruling yet." }),
+    ("objections-too-many", Bilingual { zh: "未处理和已成立的异议太多。请先处理，或对整次摇号提出异议。", en: "The lottery has as many open and upheld objections as one void can take over. Decide open ones first, or object to the attempt as a whole." }),
+    ("order-chunk-out-of-order", Bilingual { zh: "应先提交另一部分，或健康码的顺序不对。", en: "Another chunk is next, or the codes do not follow those of the chunk before." }),
+    ("order-complete", Bilingual { zh: "这项赋码决定的内容已经齐全。", en: "The order has all of its chunks." }),
+    ("order-mismatch", Bilingual { zh: "各部分合起来与赋码决定写明的数量或内容不一致。", en: "The chunks do not add up to the order's count or root." }),
+    ("order-not-in-effect", Bilingual { zh: "这项赋码决定没有生效。", en: "The order has not taken effect." }),
+    ("order-rejection-exists", Bilingual { zh: "该地区此前已拒绝这项赋码决定。", en: "This region has rejected this order before." }),
+    ("order-rejection-unknown", Bilingual { zh: "该地区没有拒绝这项赋码决定，无需撤回。", en: "This region does not reject this order, so there is no rejection to end." }),
+    ("order-unknown", Bilingual { zh: "没有这项赋码决定。", en: "The ledger has no such order." }),
+    ("outside-mandate", Bilingual { zh: "没有有效的授权同时涵盖这个部门、理由、状态、地区和期限。", en: "No mandate in force covers authority, reason, status, region and duration." }),
+    ("promotion-mismatch", Bilingual { zh: "这些人不是候补名单上的下一位。", en: "The serials are not the next ones of the waiting list." }),
+    ("promotion-not-free", Bilingual { zh: "这个名额没有空出：没有异议处理决定取消它，也还可以领取或已经领取。", en: "A prize is not free: no ruling struck its row, and it can still be redeemed or was redeemed." }),
+    ("recognition-unknown", Bilingual { zh: "该地区没有承认这个账本。", en: "This region does not recognise this ledger." }),
+    ("redemption-code-expired", Bilingual { zh: "领取码已过期。请重新出示。", en: "The holder signed too long before the block's timestamp, or too far after it." }),
+    ("redemption-holder-invalid", Bilingual { zh: "领取码的签名与这个柜台或时间不符。", en: "The signature is not the holder's for this shop and time." }),
+    ("redemption-not-a-winner", Bilingual { zh: "这一编号没有中签，或已失去名额。", en: "The row did not win, or has lost its prize." }),
+    ("redemption-twice", Bilingual { zh: "已经领取过了。", en: "The prize was redeemed before." }),
+    ("redemption-window", Bilingual { zh: "领取期限已过，或规则没有规定领取。", en: "The time to redeem the prize is over, or the rules provide for none." }),
+    ("redemption-wrong-row", Bilingual { zh: "凭证的内容与锁定的名单不一致。", en: "Identity hash, holder key, tag, tier, weight and path do not lead to the frozen roster's root." }),
+    ("region-rule-missing", Bilingual { zh: "该地区没有规则，或规则没有规定这一项。", en: "The region has no rule, or its rule does not provide for this." }),
+    ("role-not-allowed", Bilingual { zh: "签名单位的角色不能提交这种记录。", en: "The author's role may not submit this kind of entry." }),
+    ("roster-duplicate-tag", Bilingual { zh: "有人在名单上出现了两次。", en: "A tag is in the chunk twice, or on the roster already." }),
+    ("roster-final", Bilingual { zh: "名单不能再更正：规则没有公示期，或摇号已经开始。", en: "The roster cannot be corrected: the lottery's rules have no notice period, or the seed has begun." }),
+    ("roster-full", Bilingual { zh: "名单的人数或签数超过规则的上限。", en: "The roster would have more rows or tickets than allowed." }),
+    ("roster-mismatch", Bilingual { zh: "名单与账本上的不一致。", en: "The root or the number of rows differs from what the nodes computed." }),
+    ("roster-seen", Bilingual { zh: "这份名单的摇号结果已经有人看到。现在只有异议处理决定才能取消名额。", en: "People have seen a draw of this roster. Only a ruling can take a prize from a row now." }),
+    ("roster-serial-gap", Bilingual { zh: "登记的序号不连续。", en: "first_serial is not the next free serial." }),
+    ("rules-out-of-order", Bilingual { zh: "规则版本不是下一个版本，或生效的位置已经过去。", en: "rules_version is not the current one + 1, or from_height is not ahead." }),
+    ("ruling-early", Bilingual { zh: "要等有关的人可以答复的期限过后，异议才能认定成立。", en: "An objection can be upheld only after the rules' objection period, in which those concerned can answer." }),
+    ("signer-unknown", Bilingual { zh: "签名密钥不属于任何已登记的单位，或已更换、撤销。", en: "A signer's key belongs to no author, or was replaced or revoked." }),
+    ("subject-mismatch", Bilingual { zh: "信封上写的对象与内容不一致。", en: "The envelope's subject is not what the body is about." }),
+    ("test-draw", Bilingual { zh: "这是测试摇号，结果不会确认。", en: "The lottery is a test draw, which is never certified." }),
+    ("unit-taken", Bilingual { zh: "这套房源已被另一位中签者选定。", en: "Another winner has chosen this unit." }),
+    ("unit-unknown", Bilingual { zh: "房源清单上没有这个房号。", en: "The unit is not on the list to which the lottery committed." }),
+    ("unspecified", Bilingual { zh: "没有被拒绝。", en: "Not rejected." }),
+    ("version-conflict", Bilingual { zh: "这个名称已经有了更新的版本。请先查看最新内容。", en: "The version is not the next one under this name: another entry came first." }),
+    ("void-not-absent", Bilingual { zh: "被列为缺席的单位没有缺席，或还有时间参与。", en: "A contributor that the void names as absent is not absent, or still has time to contribute." }),
+    ("void-round-pending", Bilingual { zh: "公共随机数可能已经公布。请先记入账本，再作废。", en: "The pinned round may be public already: record it first, so that the ranking is known before the void." }),
 ]);
 
 /// The group `role` of the table.
 pub static ROLE: Group = Group(&[
-    (
-        "authority",
-        Bilingual {
-            zh: "发码部门",
-            en: "Issuing authority",
-        },
-    ),
-    (
-        "government",
-        Bilingual {
-            zh: "政府部门",
-            en: "Government department",
-        },
-    ),
-    (
-        "health",
-        Bilingual {
-            zh: "卫生部门",
-            en: "Health authority",
-        },
-    ),
-    (
-        "institute",
-        Bilingual {
-            zh: "研究机构",
-            en: "Institute",
-        },
-    ),
-    (
-        "notary",
-        Bilingual {
-            zh: "公证处",
-            en: "Notary",
-        },
-    ),
-    (
-        "organiser",
-        Bilingual {
-            zh: "主办方",
-            en: "Organiser",
-        },
-    ),
-    (
-        "point-of-sale",
-        Bilingual {
-            zh: "销售点",
-            en: "Point of sale",
-        },
-    ),
-    (
-        "registrar",
-        Bilingual {
-            zh: "登记单位",
-            en: "Registrar",
-        },
-    ),
-    (
-        "unspecified",
-        Bilingual {
-            zh: "未选择",
-            en: "Not chosen",
-        },
-    ),
+    ("authority", Bilingual { zh: "发码部门", en: "Issuing authority" }),
+    ("government", Bilingual { zh: "政府部门", en: "Government department" }),
+    ("health", Bilingual { zh: "卫生部门", en: "Health authority" }),
+    ("institute", Bilingual { zh: "研究机构", en: "Institute" }),
+    ("notary", Bilingual { zh: "公证处", en: "Notary" }),
+    ("organiser", Bilingual { zh: "主办方", en: "Organiser" }),
+    ("point-of-sale", Bilingual { zh: "销售点", en: "Point of sale" }),
+    ("registrar", Bilingual { zh: "登记单位", en: "Registrar" }),
+    ("unspecified", Bilingual { zh: "未选择", en: "Not chosen" }),
 ]);
 
 /// The group `stage` of the table.
 pub static STAGE: Group = Group(&[
-    (
-        "certified",
-        Bilingual {
-            zh: "公证处已确认",
-            en: "certified by the notary",
-        },
-    ),
-    (
-        "complete",
-        Bilingual {
-            zh: "已公布，待公证处确认",
-            en: "published, not certified yet",
-        },
-    ),
-    (
-        "contributing",
-        Bilingual {
-            zh: "正在提交随机数",
-            en: "institutions contribute",
-        },
-    ),
-    (
-        "drawing",
-        Bilingual {
-            zh: "已摇号，正在公布",
-            en: "drawn, being published",
-        },
-    ),
-    (
-        "frozen",
-        Bilingual {
-            zh: "名单已锁定",
-            en: "the list is locked",
-        },
-    ),
-    (
-        "open",
-        Bilingual {
-            zh: "正在登记",
-            en: "registration is open",
-        },
-    ),
-    (
-        "unspecified",
-        Bilingual {
-            zh: "阶段不明",
-            en: "stage unknown",
-        },
-    ),
-    (
-        "voided",
-        Bilingual {
-            zh: "已作废",
-            en: "voided",
-        },
-    ),
+    ("certified", Bilingual { zh: "公证处已确认", en: "certified by the notary" }),
+    ("complete", Bilingual { zh: "已公布，待公证处确认", en: "published, not certified yet" }),
+    ("contributing", Bilingual { zh: "正在提交随机数", en: "institutions contribute" }),
+    ("drawing", Bilingual { zh: "已摇号，正在公布", en: "drawn, being published" }),
+    ("frozen", Bilingual { zh: "名单已锁定", en: "the list is locked" }),
+    ("open", Bilingual { zh: "正在登记", en: "registration is open" }),
+    ("unspecified", Bilingual { zh: "阶段不明", en: "stage unknown" }),
+    ("voided", Bilingual { zh: "已作废", en: "voided" }),
 ]);
 
 /// The group `status` of the table.
 pub static STATUS: Group = Group(&[
-    (
-        "expired",
-        Bilingual {
-            zh: "已过期",
-            en: "Expired",
-        },
-    ),
-    (
-        "green",
-        Bilingual {
-            zh: "绿码",
-            en: "Green",
-        },
-    ),
-    (
-        "never-issued",
-        Bilingual {
-            zh: "从未发放",
-            en: "Never issued",
-        },
-    ),
-    (
-        "not-valid-yet",
-        Bilingual {
-            zh: "尚未生效",
-            en: "Not valid yet",
-        },
-    ),
-    (
-        "red",
-        Bilingual {
-            zh: "红码",
-            en: "Red",
-        },
-    ),
-    (
-        "unspecified",
-        Bilingual {
-            zh: "未选择",
-            en: "Not chosen",
-        },
-    ),
-    (
-        "yellow",
-        Bilingual {
-            zh: "黄码",
-            en: "Yellow",
-        },
-    ),
+    ("expired", Bilingual { zh: "已过期", en: "Expired" }),
+    ("green", Bilingual { zh: "绿码", en: "Green" }),
+    ("never-issued", Bilingual { zh: "从未发放", en: "Never issued" }),
+    ("not-valid-yet", Bilingual { zh: "尚未生效", en: "Not valid yet" }),
+    ("red", Bilingual { zh: "红码", en: "Red" }),
+    ("unspecified", Bilingual { zh: "未选择", en: "Not chosen" }),
+    ("yellow", Bilingual { zh: "黄码", en: "Yellow" }),
 ]);
 
 /// The group `term` of the table.
 pub static TERM: Group = Group(&[
-    (
-        "attempt",
-        Bilingual {
-            zh: "第几次摇号",
-            en: "attempt",
-        },
-    ),
-    (
-        "contribution",
-        Bilingual {
-            zh: "提交随机数",
-            en: "contribution",
-        },
-    ),
-    (
-        "fingerprint",
-        Bilingual {
-            zh: "指纹",
-            en: "fingerprint",
-        },
-    ),
-    (
-        "hearing",
-        Bilingual {
-            zh: "申辩期",
-            en: "hearing",
-        },
-    ),
-    (
-        "list",
-        Bilingual {
-            zh: "名单",
-            en: "list",
-        },
-    ),
-    (
-        "lottery",
-        Bilingual {
-            zh: "摇号",
-            en: "lottery",
-        },
-    ),
-    (
-        "lottery-id",
-        Bilingual {
-            zh: "摇号 ID",
-            en: "lottery id",
-        },
-    ),
-    (
-        "number",
-        Bilingual {
-            zh: "编号",
-            en: "number",
-        },
-    ),
-    (
-        "objection",
-        Bilingual {
-            zh: "异议",
-            en: "objection",
-        },
-    ),
-    (
-        "order",
-        Bilingual {
-            zh: "赋码决定",
-            en: "order",
-        },
-    ),
-    (
-        "order-of-choice",
-        Bilingual {
-            zh: "选房顺序",
-            en: "order of choice",
-        },
-    ),
-    (
-        "ruling",
-        Bilingual {
-            zh: "异议处理决定",
-            en: "ruling",
-        },
-    ),
-    (
-        "test-draw",
-        Bilingual {
-            zh: "测试摇号",
-            en: "test draw",
-        },
-    ),
-    (
-        "unit",
-        Bilingual {
-            zh: "房号",
-            en: "flat",
-        },
-    ),
-    (
-        "units",
-        Bilingual {
-            zh: "房源清单",
-            en: "list of flats",
-        },
-    ),
-    (
-        "void",
-        Bilingual {
-            zh: "作废",
-            en: "void",
-        },
-    ),
-    (
-        "waiting-list",
-        Bilingual {
-            zh: "候补名单",
-            en: "waiting list",
-        },
-    ),
+    ("attempt", Bilingual { zh: "第几次摇号", en: "attempt" }),
+    ("contribution", Bilingual { zh: "提交随机数", en: "contribution" }),
+    ("fingerprint", Bilingual { zh: "指纹", en: "fingerprint" }),
+    ("hearing", Bilingual { zh: "申辩期", en: "hearing" }),
+    ("list", Bilingual { zh: "名单", en: "list" }),
+    ("lottery", Bilingual { zh: "摇号", en: "lottery" }),
+    ("lottery-id", Bilingual { zh: "摇号 ID", en: "lottery id" }),
+    ("number", Bilingual { zh: "编号", en: "number" }),
+    ("objection", Bilingual { zh: "异议", en: "objection" }),
+    ("order", Bilingual { zh: "赋码决定", en: "order" }),
+    ("order-of-choice", Bilingual { zh: "选房顺序", en: "order of choice" }),
+    ("ruling", Bilingual { zh: "异议处理决定", en: "ruling" }),
+    ("test-draw", Bilingual { zh: "测试摇号", en: "test draw" }),
+    ("unit", Bilingual { zh: "房号", en: "flat" }),
+    ("units", Bilingual { zh: "房源清单", en: "list of flats" }),
+    ("void", Bilingual { zh: "作废", en: "void" }),
+    ("waiting-list", Bilingual { zh: "候补名单", en: "waiting list" }),
 ]);
 
 /// The group `verdict` of the table.
 pub static VERDICT: Group = Group(&[
-    (
-        "annulled",
-        Bilingual {
-            zh: "这次摇号无效",
-            en: "the draw does not count",
-        },
-    ),
-    (
-        "not-drawn-yet",
-        Bilingual {
-            zh: "还没有摇号",
-            en: "not drawn yet",
-        },
-    ),
-    (
-        "not-won",
-        Bilingual {
-            zh: "没有中签",
-            en: "not won",
-        },
-    ),
-    (
-        "promoted",
-        Bilingual {
-            zh: "递补中签",
-            en: "promoted from the waiting list",
-        },
-    ),
-    (
-        "removed",
-        Bilingual {
-            zh: "已从名单移除",
-            en: "removed from the list",
-        },
-    ),
-    (
-        "renounced",
-        Bilingual {
-            zh: "已放弃名额",
-            en: "gave up the prize",
-        },
-    ),
-    (
-        "struck",
-        Bilingual {
-            zh: "资格已取消",
-            en: "struck after an objection",
-        },
-    ),
-    (
-        "vacated",
-        Bilingual {
-            zh: "名额已失效",
-            en: "lost the prize",
-        },
-    ),
-    (
-        "voided",
-        Bilingual {
-            zh: "摇号已作废",
-            en: "the lottery was voided",
-        },
-    ),
-    (
-        "waiting",
-        Bilingual {
-            zh: "候补",
-            en: "on the waiting list",
-        },
-    ),
-    (
-        "won",
-        Bilingual {
-            zh: "中签",
-            en: "won",
-        },
-    ),
+    ("annulled", Bilingual { zh: "这次摇号无效", en: "the draw does not count" }),
+    ("not-drawn-yet", Bilingual { zh: "还没有摇号", en: "not drawn yet" }),
+    ("not-won", Bilingual { zh: "没有中签", en: "not won" }),
+    ("promoted", Bilingual { zh: "递补中签", en: "promoted from the waiting list" }),
+    ("removed", Bilingual { zh: "已从名单移除", en: "removed from the list" }),
+    ("renounced", Bilingual { zh: "已放弃名额", en: "gave up the prize" }),
+    ("struck", Bilingual { zh: "资格已取消", en: "struck after an objection" }),
+    ("vacated", Bilingual { zh: "名额已失效", en: "lost the prize" }),
+    ("voided", Bilingual { zh: "摇号已作废", en: "the lottery was voided" }),
+    ("waiting", Bilingual { zh: "候补", en: "on the waiting list" }),
+    ("won", Bilingual { zh: "中签", en: "won" }),
 ]);
 
 /// Chinese words that no front end uses, each with the word that replaces it.

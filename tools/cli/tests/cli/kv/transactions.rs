@@ -188,10 +188,7 @@ fn values_that_different_entries_have_written_are_not_a_repeated_transfer() {
         let list = format!("name,value,if_version\nlicence/2,transferred,1\n{new_name},valid,0\n");
         put_line(
             &live,
-            &format!(
-                "--from {} --atomic --public",
-                live.write("again.csv", list)
-            ),
+            &format!("--from {} --atomic --public", live.write("again.csv", list)),
         )
     };
     let (_, error) = printed(&live, &line("licence/103"), 1);
