@@ -22,7 +22,7 @@ from urllib.request import ProxyHandler, build_opener
 import cairn
 import debian
 from front_ends import AUTHOR, Command, Desk, JavaScript, Python
-from protos import KINDS, MESSAGES, Kind, inside
+from protos import KINDS, MESSAGES, Kind
 from proxies import ReverseProxy
 from stranger import GUESSED_NAMES, Seen, Stranger, find, values_of
 from support import ROOT, LedgerTest, attempts
@@ -244,8 +244,8 @@ class NewestEdition(Scene):
         cls.note_writes(loser.fields["writes"])
         for fields in (winner.fields, loser.fields):
             for value in fields["values"]:
-                for salt in inside(bytes.fromhex(value), "NamedValue", "salt"):
-                    cls.secrets[salt] = "transaction.salt"
+                if value["salt"]:
+                    cls.secrets[bytes.fromhex(value["salt"])] = "transaction.salt"
         # Programs can still record the earlier kind. A draft that is not submitted gives the name's hash.
         (write,) = cls.ledger.draft_transaction([cairn.Write(new_value(), "x")], key, public=True).fields["writes"]
         body = {"name_hash": write["name_hash"], "name": write["name"], "version": 1, "value": new_value(), "salt": new_value()}

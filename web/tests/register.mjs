@@ -36,8 +36,8 @@ export function register(world) {
 
   test("the paper of a revoked licence shows that on the first screen, and so does the entry that made it valid", async (t) => {
     for (const [locale, present, replaced] of [
-      ["zh-CN", /现在的登记内容Statusrevoked.*登记单位Citizen Service Centre.*第 2 版.*截至.*第 1 版（已被取代）Statusvalid/, /不再有效：第 2 版取代了它.*Statusrevoked.*Statusvalid/],
-      ["en-GB", /says nowStatusrevoked.*OfficeCitizen Service Centre.*Version 2.*As of.*Version 1 \(replaced\)Statusvalid/, /no longer holds: version 2.*Statusrevoked.*Statusvalid/],
+      ["zh-CN", /现在的登记内容Statusrevoked.*登记单位Citizen Service Centre.*第 2 版.*截至.*第 1 版（已被取代）Statusvalid/, /不再有效：第 2 版取代了它.*Statusvalid/],
+      ["en-GB", /says nowStatusrevoked.*OfficeCitizen Service Centre.*Version 2.*As of.*Version 1 \(replaced\)Statusvalid/, /no longer holds: version 2.*Statusvalid/],
     ]) {
       const page = await open(await device(t, locale), await paper());
       await says(page, present);
@@ -51,7 +51,8 @@ export function register(world) {
       await says(page, replaced);
       await shot(page, `licence-entry-${locale}`, true);
       assert.deepEqual(await barriers(page), []);
-      await page.locator(".register .button").click();
+      // The demo has put its licences in one transaction.
+      await page.locator('.write:has([data-standing="replaced"]) h3 a').click();
       await says(page, present);
       assert.deepEqual(page.errors, []);
     }
@@ -62,8 +63,8 @@ export function register(world) {
     await page.locator(".earlier summary").click();
     await page.route("**/cairn.v1.KvService/*", (route) => route.abort());
     await page.locator(".earlier a").click();
-    await says(page, /may no longer hold.*Not known yet.*Statusvalid/);
-    await page.locator(".register .button").click();
+    await says(page, /Not known yet.*may no longer hold.*Statusvalid/);
+    await page.locator(".write h3 a", { hasText: LICENCE }).click();
     await says(page, new RegExp(`“${LICENCE}”Not known yet: no connection`));
   });
 

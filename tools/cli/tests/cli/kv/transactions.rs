@@ -214,7 +214,7 @@ fn list_of(live: &Live, rows: usize, value: &str) -> String {
     let rows: String = (0..rows)
         .map(|number| format!("licence/{number},{value}\n"))
         .collect();
-    live.write("list.csv", &format!("name,value\n{rows}"));
+    live.write("list.csv", format!("name,value\n{rows}"));
     live.path("list.csv")
 }
 
