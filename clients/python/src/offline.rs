@@ -112,6 +112,10 @@ pub fn read_entry(py: Python<'_>, draft: &[u8]) -> PyResult<Vec<u8>> {
 
 /// Writes the draft file of an entry. Only its owner can read one with restricted values.
 #[pyfunction]
+#[expect(
+    clippy::disallowed_methods,
+    reason = "the caller's entry, which does not depend on the old content"
+)]
 pub fn save_draft(py: Python<'_>, path: PathBuf, entry: &[u8]) -> PyResult<()> {
     let entry = decoded(py, entry)?;
     let envelope: v1::Envelope = canonical::decode(&entry.envelope).unwrap_or_default();

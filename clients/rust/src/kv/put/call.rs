@@ -282,6 +282,7 @@ fn quota_failure(needed: u64, used: Option<v1::AuthorHour>, hour: u64) -> Option
 }
 
 #[cfg(test)]
+#[allow(clippy::unwrap_used)]
 mod tests {
     use super::*;
 
