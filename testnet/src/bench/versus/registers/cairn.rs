@@ -159,24 +159,18 @@ impl Run<'_> {
             .online(&[self.leader.to_string()], &self.chain.id.to_string());
         let count = self.workload.names.len();
         let file = self.layout.root().join("list.csv");
-        for (round, _, values) in self.workload.rounds() {
-            let mut list = b"name,value\n".to_vec();
+        for (round, version, values) in self.workload.rounds() {
+            let mut list = b"name,value,if_version\n".to_vec();
+            let last_cell = format!(",{}\n", version - 1);
             for (name, value) in self.workload.names.iter().zip(values) {
-                list.extend([name.as_bytes(), b",", value, b"\n"].concat());
+                list.extend([name.as_bytes(), b",", value, last_cell.as_bytes()].concat());
             }
             fs::write(&file, list)?;
             let key = self.layout.key("organiser");
             let write = async {
                 let response = cairn
                     .timed(args![
-                        "kv",
-                        "put",
-                        "--public",
-                        "--overwrite",
-                        "--from",
-                        &file,
-                        "--key",
-                        key
+                        "kv", "put", "--public", "--from", &file, "--key", key
                     ])
                     .await?;
                 Field(&response.value, "recorded").is(count)?;
