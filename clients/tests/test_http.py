@@ -152,6 +152,7 @@ class Http(HttpTest):
             "GetEpochChanges": ("epoch-changes?known_epoch=0", None),
             "GetGenesis": ("genesis", None),
             "GetInclusionProof": (f"entries/{entry}/inclusion?tree_size=3", None),
+            "GetLeaderStatus": ("leader-status", None),
             "GetLottery": (f"lotteries/{lottery}", None),
             "GetMapProof": (f"map/evidence/{DOCUMENT}", None),
             "GetReceipt": (f"entries/{entry}/receipt", None),

@@ -383,6 +383,20 @@ impl Core {
         (recorded > self.epochs().borrow().newest().epoch).then_some(recorded)
     }
 
+    /// The leader that this node follows, which can be the node itself.
+    pub fn leader(&self) -> Option<u64> {
+        let shared = &self.shared;
+        // Raft remembers the last leader, even if the majority is lost or this node has stopped.
+        let is_quorum_lost = shared
+            .quorum
+            .borrow()
+            .is_some_and(|quorum| quorum.is_lost());
+        if is_quorum_lost || shared.stopped.cause().is_some() {
+            return None;
+        }
+        shared.raft.metrics().borrow_watched().current_leader
+    }
+
     /// The node's current status.
     pub fn status(&self) -> CoreStatus {
         let shared = &self.shared;
@@ -406,6 +420,7 @@ impl Core {
         let can_resume = waits && check.may_resume().is_ok();
         let unanswered = check.unanswered.borrow().clone();
         let recovery = check.recovery.borrow().clone();
+        let leader = self.leader();
         let metrics = shared.raft.metrics();
         let metrics = metrics.borrow_watched();
         let clock_ahead_ms = shared.cosigner.clock_ahead_ms();
@@ -419,7 +434,6 @@ impl Core {
             takes_no_part: has_other_keys(raft_id).or_else(|| shared.links.takes_no_part(raft_id)),
         });
         let quorum = *shared.quorum.borrow();
-        let lost = quorum.is_some_and(|quorum| quorum.is_lost());
         CoreStatus {
             raft_id: shared.me,
             raft_state: match metrics.state {
@@ -442,8 +456,7 @@ impl Core {
             log_reversions: shared.reversions.load(Ordering::Relaxed),
             leader_omissions: shared.omission.omissions(),
             lag: *shared.lag.borrow(),
-            // Raft remembers the last leader, but nobody leads without a majority.
-            leader: metrics.current_leader.filter(|_| !lost),
+            leader,
             last_log_index: metrics.last_log_index,
             applied_height: progress.tip,
             certified_height: progress.certified,

@@ -58,6 +58,7 @@ static METHODS: &[Method] = &[
     row("/cairn.v1.LedgerService/GetGenesis",              ALL,      Read,   Any,     Messages::One,  Responses::One),
     row("/cairn.v1.LedgerService/GetCheckpoint",           ALL,      Read,   Any,     Messages::One,  Responses::One),
     row("/cairn.v1.LedgerService/GetEpochChanges",         ALL,      Read,   Any,     Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/GetLeaderStatus",         ALL,      Read,   Any,     Messages::One,  Responses::One),
     row("/cairn.v1.LedgerService/ListEquivocations",       ALL,      Export, Members, Messages::One,  Responses::One),
     row("/cairn.v1.LedgerService/WatchCheckpoints",        ALL,      Read,   Any,     Messages::One,  Responses::Many),
     row("/cairn.v1.LedgerService/GetEntry",                ALL,      Read,   Members, Messages::One,  Responses::One),
@@ -170,7 +171,7 @@ mod tests {
 
     #[test]
     fn no_short_read_of_the_public_waits_for_the_disk_on_a_serving_thread() {
-        let in_memory = ["GetGenesis", "GetEpochChanges"];
+        let in_memory = ["GetGenesis", "GetEpochChanges", "GetLeaderStatus"];
         let sources = [
             include_str!("services/code.rs"),
             include_str!("services/kv.rs"),

@@ -231,8 +231,17 @@ mod cluster {
         let early = cluster.submit(2, cluster.evidence(0)).await.unwrap_err();
         let details = early.get_error_details();
         assert_eq!(details.error_info().unwrap().reason, "NO_LEADER");
+        let has_leader = async || {
+            let mut ledger = cluster.ledger(1).await;
+            let response = ledger
+                .get_leader_status(v1::GetLeaderStatusRequest {})
+                .await;
+            response.unwrap().into_inner().has_leader
+        };
+        assert_eq!(has_leader().await, Some(false));
 
         cluster.run_ok("init", 1, &["--wait", "20"]).await;
+        assert_eq!(has_leader().await, Some(true));
         // The same node again: another one may not have heard of it yet, and then forms the same
         // cluster from the same genesis, which Raft allows.
         let text = cluster.run_ok("init", 1, &[]).await;

@@ -6505,6 +6505,17 @@ pub struct GetEpochChangesResponse {
     #[prost(uint64, tag = "2")]
     pub waiting_epoch: u64,
 }
+/// The request of GetLeaderStatus.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetLeaderStatusRequest {}
+/// The response of GetLeaderStatus.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetLeaderStatusResponse {
+    /// Whether this node is the leader or follows a leader. If false, the node cannot record entries. Absent in the
+    /// response of a replica.
+    #[prost(bool, optional, tag = "1")]
+    pub has_leader: ::core::option::Option<bool>,
+}
 /// The request of ListEquivocations.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListEquivocationsRequest {
@@ -7168,6 +7179,33 @@ pub mod ledger_service_client {
                 .insert(GrpcMethod::new("cairn.v1.LedgerService", "GetEpochChanges"));
             self.inner.unary(req, path, codec).await
         }
+        /// Reports whether this node knows a Raft leader. Members keep renewing the certificate without a leader, so a recent
+        /// certificate does not show that the ledger accepts entries. The response has no proof.
+        /// HTTP: GET /api/v1/leader-status
+        pub async fn get_leader_status(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetLeaderStatusRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetLeaderStatusResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/cairn.v1.LedgerService/GetLeaderStatus",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("cairn.v1.LedgerService", "GetLeaderStatus"));
+            self.inner.unary(req, path, codec).await
+        }
         /// Returns the evidence of equivocation that this node has stored. An empty list means only that this node has seen
         /// none.
         /// HTTP: GET /api/v1/equivocations
@@ -7584,6 +7622,16 @@ pub mod ledger_service_server {
             request: tonic::Request<super::GetEpochChangesRequest>,
         ) -> std::result::Result<
             tonic::Response<super::GetEpochChangesResponse>,
+            tonic::Status,
+        >;
+        /// Reports whether this node knows a Raft leader. Members keep renewing the certificate without a leader, so a recent
+        /// certificate does not show that the ledger accepts entries. The response has no proof.
+        /// HTTP: GET /api/v1/leader-status
+        async fn get_leader_status(
+            &self,
+            request: tonic::Request<super::GetLeaderStatusRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetLeaderStatusResponse>,
             tonic::Status,
         >;
         /// Returns the evidence of equivocation that this node has stored. An empty list means only that this node has seen
@@ -8099,6 +8147,52 @@ pub mod ledger_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetEpochChangesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/cairn.v1.LedgerService/GetLeaderStatus" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetLeaderStatusSvc<T: LedgerService>(pub Arc<T>);
+                    impl<
+                        T: LedgerService,
+                    > tonic::server::UnaryService<super::GetLeaderStatusRequest>
+                    for GetLeaderStatusSvc<T> {
+                        type Response = super::GetLeaderStatusResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetLeaderStatusRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as LedgerService>::get_leader_status(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetLeaderStatusSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

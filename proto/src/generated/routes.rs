@@ -1,5 +1,5 @@
 /// All methods that are served over HTTP.
-pub static ROUTES: [Route; 31] = [
+pub static ROUTES: [Route; 32] = [
     Route { verb: "GET", path: "/api/v1/codes/{code}", method: "/cairn.v1.CodeStatusService/GetStatus", request: &schema::GET_STATUS_REQUEST, answer: &schema::GET_STATUS_RESPONSE },
     Route { verb: "POST", path: "/api/v1/codes", method: "/cairn.v1.CodeStatusService/BatchGetStatus", request: &schema::BATCH_GET_STATUS_REQUEST, answer: &schema::BATCH_GET_STATUS_RESPONSE },
     Route { verb: "GET", path: "/api/v1/authorities/{authority}/orders", method: "/cairn.v1.CodeStatusService/ListOrders", request: &schema::LIST_ORDERS_REQUEST, answer: &schema::LIST_ORDERS_RESPONSE },
@@ -9,6 +9,7 @@ pub static ROUTES: [Route; 31] = [
     Route { verb: "GET", path: "/api/v1/genesis", method: "/cairn.v1.LedgerService/GetGenesis", request: &schema::GET_GENESIS_REQUEST, answer: &schema::GET_GENESIS_RESPONSE },
     Route { verb: "GET", path: "/api/v1/checkpoint", method: "/cairn.v1.LedgerService/GetCheckpoint", request: &schema::GET_CHECKPOINT_REQUEST, answer: &schema::GET_CHECKPOINT_RESPONSE },
     Route { verb: "GET", path: "/api/v1/epoch-changes", method: "/cairn.v1.LedgerService/GetEpochChanges", request: &schema::GET_EPOCH_CHANGES_REQUEST, answer: &schema::GET_EPOCH_CHANGES_RESPONSE },
+    Route { verb: "GET", path: "/api/v1/leader-status", method: "/cairn.v1.LedgerService/GetLeaderStatus", request: &schema::GET_LEADER_STATUS_REQUEST, answer: &schema::GET_LEADER_STATUS_RESPONSE },
     Route { verb: "GET", path: "/api/v1/equivocations", method: "/cairn.v1.LedgerService/ListEquivocations", request: &schema::LIST_EQUIVOCATIONS_REQUEST, answer: &schema::LIST_EQUIVOCATIONS_RESPONSE },
     Route { verb: "GET", path: "/api/v1/entries/{entry_id|leaf_index}", method: "/cairn.v1.LedgerService/GetEntry", request: &schema::GET_ENTRY_REQUEST, answer: &schema::GET_ENTRY_RESPONSE },
     Route { verb: "GET", path: "/api/v1/entries", method: "/cairn.v1.LedgerService/ListEntries", request: &schema::LIST_ENTRIES_REQUEST, answer: &schema::LIST_ENTRIES_RESPONSE },

@@ -1154,6 +1154,13 @@ pub(crate) static GET_EPOCH_CHANGES_RESPONSE: Schema = Schema { name: "GetEpochC
     Field { tag: 2, name: "waiting_epoch", doc: doc!("The epoch of a change that is recorded but not certified yet, or 0 if there is no such change. This field has no proof."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::GetEpochChangesResponse { fn schema() -> &'static Schema { &GET_EPOCH_CHANGES_RESPONSE } }
+pub(crate) static GET_LEADER_STATUS_REQUEST: Schema = Schema { name: "GetLeaderStatusRequest", doc: doc!("The request of GetLeaderStatus."), label: NO_LABEL, fields: &[
+] };
+impl Described for crate::v1::GetLeaderStatusRequest { fn schema() -> &'static Schema { &GET_LEADER_STATUS_REQUEST } }
+pub(crate) static GET_LEADER_STATUS_RESPONSE: Schema = Schema { name: "GetLeaderStatusResponse", doc: doc!("The response of GetLeaderStatus."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "has_leader", doc: doc!("Whether this node is the leader or follows a leader. If false, the node cannot record entries. Absent in the response of a replica."), label: NO_LABEL, kind: Kind::Bool, repeated: false, ascending: false, since: 1, choice: true, holds: None },
+] };
+impl Described for crate::v1::GetLeaderStatusResponse { fn schema() -> &'static Schema { &GET_LEADER_STATUS_RESPONSE } }
 pub(crate) static LIST_EQUIVOCATIONS_REQUEST: Schema = Schema { name: "ListEquivocationsRequest", doc: doc!("The request of ListEquivocations."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "page_size", doc: doc!("The maximum number of equivocations to return, at most 100. 0 selects the default of 100."), label: NO_LABEL, kind: Kind::Uint32, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "page_token", doc: doc!("The next_page_token of the previous response. Leave it empty for the first page."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },

@@ -342,6 +342,15 @@ impl LedgerService for LedgerApi {
         }))
     }
 
+    async fn get_leader_status(
+        &self,
+        _: Request<v1::GetLeaderStatusRequest>,
+    ) -> Result<Response<v1::GetLeaderStatusResponse>, Status> {
+        // The public does not learn which member leads, because that member is the best target for a flood.
+        let has_leader = self.backend.core().map(|core| core.leader().is_some());
+        Ok(Response::new(v1::GetLeaderStatusResponse { has_leader }))
+    }
+
     async fn list_equivocations(
         &self,
         request: Request<v1::ListEquivocationsRequest>,

@@ -117,6 +117,12 @@ impl Operator {
     /// Makes the genesis of these `founders`, whose offices are the granters, and starts their ledger. `plan` has
     /// further lines for its plan.
     pub fn found(&mut self, founders: Vec<Member>, plan: &str) {
+        self.start_founders(founders, plan);
+        self.bootstrap();
+    }
+
+    /// The first part of [`Operator::found`]. Afterwards, the nodes run without a leader.
+    pub fn start_founders(&mut self, founders: Vec<Member>, plan: &str) {
         // The author of the writes during steps.
         self.ok("key new --purpose author --out keys/organiser.key");
         let writer = self.public_key("keys/organiser.key");
@@ -149,6 +155,10 @@ impl Operator {
             self.add_founder(founder);
             self.start(machine);
         }
+    }
+
+    /// The second part of [`Operator::found`]: bootstraps the cluster, and records the first entry.
+    pub fn bootstrap(&mut self) {
         // The node that forms the cluster usually leads it, and tests remove this one.
         self.eventually(self.within, async || {
             self.try_node(3, "init --wait 30")

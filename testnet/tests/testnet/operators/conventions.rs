@@ -6,13 +6,32 @@ use std::process::Command;
 use cairn_testnet::{TestFolder, test_command, until};
 use serde_json::Value;
 
-use super::{program, says, with_members};
+use super::{program, says, with_members, without_ledger};
 use crate::{printed, testnet};
 
 fn run(name: &str, args: &[&str]) -> String {
     let output = program(name).args(args).output().unwrap();
     assert!(output.status.success(), "{}", printed(&output));
     printed(&output)
+}
+
+#[test]
+fn status_fails_until_the_cluster_has_a_leader() {
+    let mut rig = without_ledger();
+    let founders = (1..=3).map(|machine| rig.init(machine, "")).collect();
+    rig.start_founders(founders, "");
+    until("ledger   no leader: block 0", || rig.refused("status"));
+    let output = rig.cairn("status -o json");
+    let status: Value = serde_json::from_slice(&output.stdout).unwrap();
+    assert_eq!(output.status.code(), Some(1));
+    assert_eq!(status["healthy"], false);
+    assert_eq!(status["ledger"]["has_leader"], false);
+
+    rig.bootstrap();
+    rig.ok_after("not healthy", "status");
+    let status = rig.json("status");
+    assert_eq!(status["healthy"], true);
+    assert_eq!(status["ledger"]["has_leader"], true);
 }
 
 #[test]

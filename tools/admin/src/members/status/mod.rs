@@ -6,6 +6,8 @@
 //! then unknown. Without a quorum, nodes keep their last certificate, and the states of all members
 //! are unknown.
 //!
+//! Members also renew their cosignatures without a leader, so each node is asked whether it knows a leader.
+//!
 //! Only public calls are used. `cairn-node status` shows a node's own state and connections.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,11 +24,12 @@ use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use futures::future::join_all;
 use tokio::time::{Instant, sleep};
+use tonic::Code;
 
 /// Timeout for each call to a node.
 const ANSWER_WITHIN: Duration = Duration::from_secs(5);
 /// How often a node is asked for its newest certificate, if that may be too new to have all
-/// cosignatures.
+/// cosignatures, and for the leader, if the node knows none.
 const MAX_POLLS: usize = 5;
 /// A member that runs renews its cosignature every 3 s, and its clock is at most 2 s off.
 const COSIGNED_WITHIN_MS: u64 = 6_000;
@@ -40,6 +43,8 @@ pub enum Health {
     Healthy,
     /// Only of a node: another one shows a newer certificate.
     Behind,
+    /// Reads are up to date, but no entry can be recorded.
+    NoLeader,
     /// What the nodes answered does not show it.
     Unknown,
 }
@@ -60,8 +65,10 @@ pub struct Status {
 /// The newest certificate of all nodes.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LedgerStatus {
-    /// Healthy if a quorum has cosigned recently, otherwise unknown.
+    /// Unknown unless a quorum has cosigned recently.
     pub health: Health,
+    /// Whether any node knows a leader. `None` if no node reports that.
+    pub has_leader: Option<bool>,
     /// Height of the newest certified block.
     pub height: u64,
     /// Number of entries in the log.
@@ -116,6 +123,8 @@ pub struct NodeStatus {
 pub struct NodeAnswer {
     /// Unknown if no node shows a recent certificate.
     pub health: Health,
+    /// Whether the node knows a leader. `None` for a replica, and for a node of release 0.1.4.
+    pub has_leader: Option<bool>,
     /// Height of its newest certified block.
     pub height: u64,
     /// Number of later blocks up to the newest certified one.
@@ -148,6 +157,7 @@ struct Answer {
     view: View,
     /// The members of the view's epoch.
     members: v1::MemberSet,
+    has_leader: Option<bool>,
     /// When it answered, by this machine's clock.
     at_ms: u64,
     took: Duration,
@@ -176,7 +186,38 @@ struct Cosigned {
 
 async fn ask(settings: &Settings, node: &str) -> Result<Answer, Failure> {
     let session = session::connect(&settings.alone(node, ANSWER_WITHIN)).await?;
-    poll_until_complete(&session).await
+    let answer = poll_until_complete(&session).await?;
+    let has_leader = poll_for_leader(&session).await?;
+    Ok(Answer {
+        has_leader,
+        ..answer
+    })
+}
+
+/// Whether the node knows a leader. Waits long enough for an ordinary election.
+async fn poll_for_leader(session: &Session) -> Result<Option<bool>, Failure> {
+    for _ in 1..MAX_POLLS {
+        match has_leader(session).await? {
+            Some(false) => sleep(PAUSE).await,
+            has_leader => return Ok(has_leader),
+        }
+    }
+    has_leader(session).await
+}
+
+async fn has_leader(session: &Session) -> Result<Option<bool>, Failure> {
+    let call = async |channel| {
+        let mut client = session::ledger_client(channel);
+        match client
+            .get_leader_status(v1::GetLeaderStatusRequest {})
+            .await
+        {
+            Ok(response) => Ok(response.into_inner().has_leader),
+            Err(status) if status.code() == Code::Unimplemented => Ok(None),
+            Err(status) => Err(status),
+        }
+    };
+    session.retry("checking for a leader", call).await
 }
 
 /// The members that have cosigned lately, as far as the session's node shows.
@@ -214,6 +255,7 @@ async fn poll_node(session: &Session) -> Result<Answer, Failure> {
     Ok(Answer {
         members: session.members_of(view.epoch).unwrap_or_default(),
         view,
+        has_leader: None,
         at_ms: system::now_ms(),
         took,
     })
@@ -318,12 +360,14 @@ impl Newest<'_> {
         let (height, latest_as_of_ms) = (answer.view.height, answer.view.latest_as_of_ms);
         let others_went_on = height < self.view.height || !self.is_old(self.view.latest_as_of_ms);
         let health = match self.is_old(latest_as_of_ms) {
+            false if answer.has_leader == Some(false) => Health::NoLeader,
             false => Health::Healthy,
             true if others_went_on => Health::Behind,
             true => Health::Unknown,
         };
         NodeAnswer {
             health,
+            has_leader: answer.has_leader,
             height,
             missing_blocks: self.missing_blocks(height),
             latest_as_of_ms,
@@ -361,11 +405,17 @@ fn compare(asked: &[(String, Result<Answer, String>)]) -> Status {
     }
     let members = latest.members.members.iter();
     let members = members.map(|member| newest.member(member, cosigned.get(&member.raft_id)));
+    let has_leader = answers().filter_map(|answer| answer.has_leader).max();
+    let health = if newest.is_old(view.latest_as_of_ms) {
+        Health::Unknown
+    } else if has_leader == Some(false) {
+        Health::NoLeader
+    } else {
+        Health::Healthy
+    };
     let ledger = LedgerStatus {
-        health: match newest.is_old(view.latest_as_of_ms) {
-            true => Health::Unknown,
-            false => Health::Healthy,
-        },
+        health,
+        has_leader,
         height: view.height,
         tree_size: view.tree_size,
         latest_as_of_ms: view.latest_as_of_ms,

@@ -37,6 +37,7 @@ fn answer(height: u64, cosigned: &[(u64, u64)]) -> Answer {
             cosigned,
         },
         members: members(),
+        has_leader: Some(true),
         at_ms: NOW,
         took: Duration::from_millis(7),
     }
@@ -104,6 +105,53 @@ fn an_old_certificate_alone_does_not_show_whether_the_node_is_behind() {
         assert_eq!(health_of_node(&status.nodes[1]), Health::Healthy);
         let behind = status.nodes[0].answer.as_ref().unwrap();
         assert_eq!(behind.missing_blocks, height - 9);
+    }
+}
+
+#[test]
+fn a_recent_certificate_without_a_leader_is_not_healthy() {
+    use Health::{Healthy, NoLeader};
+    let with = |has_leader| {
+        Ok(Answer {
+            has_leader,
+            ..answer(9, &[(1, 0), (2, 0), (3, 0), (4, 0)])
+        })
+    };
+    for (reports, ledger, has_leader, nodes) in [
+        (
+            [Some(false), Some(false)],
+            NoLeader,
+            Some(false),
+            [NoLeader, NoLeader],
+        ),
+        (
+            [Some(false), Some(true)],
+            Healthy,
+            Some(true),
+            [NoLeader, Healthy],
+        ),
+        (
+            [Some(true), Some(true)],
+            Healthy,
+            Some(true),
+            [Healthy, Healthy],
+        ),
+        (
+            [None, Some(false)],
+            NoLeader,
+            Some(false),
+            [Healthy, NoLeader],
+        ),
+        ([None, None], Healthy, None, [Healthy, Healthy]),
+    ] {
+        let status = compared(reports.map(with).into());
+        let found = status.ledger.as_ref().unwrap();
+        assert_eq!((found.health, found.has_leader), (ledger, has_leader));
+        assert_eq!(
+            Vec::from_iter(status.nodes.iter().map(health_of_node)),
+            nodes
+        );
+        assert_eq!(health_of_members(&status), [Healthy; 4]);
     }
 }
 

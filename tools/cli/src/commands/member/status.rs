@@ -55,6 +55,8 @@ struct StatusView {
 #[derive(Debug, Serialize)]
 struct LedgerView {
     state: &'static str,
+    /// Null if no node reports it.
+    has_leader: Option<bool>,
     height: u64,
     tree_size: u64,
     latest_as_of: String,
@@ -83,6 +85,8 @@ struct MemberView {
 struct NodeView {
     node: String,
     state: &'static str,
+    /// Also null if the node does not report it.
+    has_leader: Option<bool>,
     height: Option<u64>,
     missing_blocks: Option<u64>,
     latest_as_of: Option<String>,
@@ -93,6 +97,7 @@ struct NodeView {
 
 const HEALTHY: &str = "healthy";
 const BEHIND: &str = "behind";
+const NO_LEADER: &str = "no leader";
 const UNKNOWN: &str = "unknown";
 const NO_ANSWER: &str = "no answer";
 
@@ -100,6 +105,7 @@ fn state(health: Health) -> &'static str {
     match health {
         Health::Healthy => HEALTHY,
         Health::Behind => BEHIND,
+        Health::NoLeader => NO_LEADER,
         Health::Unknown => UNKNOWN,
     }
 }
@@ -157,7 +163,7 @@ impl StatusView {
             Some(ledger) => ledger.text(&self.members),
             None => format!("{UNKNOWN}: no node gave a valid response"),
         };
-        let certified = self.ledger.as_ref().is_some_and(|l| l.state == HEALTHY);
+        let certified = self.ledger.as_ref().is_some_and(LedgerView::is_recent);
         let members = self.members.iter().map(|member| member.text(certified));
         let nodes = self.nodes.iter().map(NodeView::text);
         let mut lines = vec![line("ledger", ledger)];
@@ -165,11 +171,6 @@ impl StatusView {
             lines.push(line("members", members.collect::<Vec<_>>().join("\n")));
         }
         lines.push(line("nodes", nodes.collect::<Vec<_>>().join("\n")));
-        if certified {
-            // Members keep cosigning without a leader, for example before cairn-node init.
-            let check = "not checked; cairn-node status shows whether a leader accepts entries";
-            lines.push(line("writes", check));
-        }
         lines
     }
 }
@@ -178,12 +179,28 @@ impl LedgerView {
     fn of(ledger: &LedgerStatus) -> LedgerView {
         LedgerView {
             state: state(ledger.health),
+            has_leader: ledger.has_leader,
             height: ledger.height,
             tree_size: ledger.tree_size,
             latest_as_of: timestamp(ledger.latest_as_of_ms),
             seconds_ago: seconds(ledger.age_ms),
             threshold: ledger.policy.threshold,
             min_roles: ledger.policy.min_roles,
+        }
+    }
+
+    fn is_recent(&self) -> bool {
+        self.state != UNKNOWN
+    }
+
+    /// A further line, unless a node knows a leader.
+    fn leader_text(&self) -> &'static str {
+        match self.has_leader {
+            Some(true) => "",
+            Some(false) => {
+                "\nthese nodes cannot record entries; cairn-node status shows the cause on a node's machine"
+            }
+            None => "\nthese nodes do not report whether a leader accepts entries",
         }
     }
 
@@ -196,12 +213,14 @@ impl LedgerView {
             many(self.min_roles.into(), "role")
         );
         let all = members.len();
-        if self.state == HEALTHY {
+        if self.is_recent() {
+            let state = self.state;
+            let leader = self.leader_text();
             let healthy = members.iter().filter(|member| member.state == HEALTHY);
             let healthy = healthy.count();
             return format!(
-                "{HEALTHY}: block {height} certified, latest as of {time}, {ago}\n\
-                 {healthy} of {all} members cosign; {needed}"
+                "{state}: block {height} certified, latest as of {time}, {ago}\n\
+                 {healthy} of {all} members cosign; {needed}{leader}"
             );
         }
         format!(
@@ -253,6 +272,7 @@ impl NodeView {
         NodeView {
             node: status.node.clone(),
             state: answer.map_or(NO_ANSWER, |answer| state(answer.health)),
+            has_leader: answer.and_then(|answer| answer.has_leader),
             height: answer.map(|answer| answer.height),
             missing_blocks: answer.map(|answer| answer.missing_blocks),
             latest_as_of: answer.map(|answer| timestamp(answer.latest_as_of_ms)),
@@ -306,6 +326,7 @@ mod tests {
         Status {
             ledger: Some(LedgerStatus {
                 health: Health::Healthy,
+                has_leader: Some(true),
                 height: 1_200,
                 tree_size: 9,
                 latest_as_of_ms: 0,
@@ -321,6 +342,7 @@ mod tests {
                 node: "a:1".to_owned(),
                 answer: Ok(NodeAnswer {
                     health: Health::Healthy,
+                    has_leader: Some(true),
                     height: 1_200,
                     missing_blocks: 0,
                     latest_as_of_ms: 0,

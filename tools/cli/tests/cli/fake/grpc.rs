@@ -80,6 +80,7 @@ service! {
     get_genesis: GetGenesisRequest => v1::GetGenesisResponse,
     get_checkpoint: GetCheckpointRequest => v1::GetCheckpointResponse,
     get_epoch_changes: GetEpochChangesRequest => v1::GetEpochChangesResponse,
+    get_leader_status: GetLeaderStatusRequest => v1::GetLeaderStatusResponse,
     list_equivocations: ListEquivocationsRequest => v1::ListEquivocationsResponse,
     watch_checkpoints: WatchCheckpointsRequest => Stream<v1::WatchCheckpointsResponse>,
     get_entry: GetEntryRequest => v1::GetEntryResponse,

@@ -165,6 +165,15 @@ impl Backend {
         })
     }
 
+    pub fn get_leader_status(
+        &self,
+        _: v1::GetLeaderStatusRequest,
+    ) -> Answer<v1::GetLeaderStatusResponse> {
+        Ok(v1::GetLeaderStatusResponse {
+            has_leader: Some(true),
+        })
+    }
+
     pub fn list_equivocations(
         &self,
         _: v1::ListEquivocationsRequest,
