@@ -244,9 +244,8 @@ async fn status(global: &Global, session: &Session, id: &Hash) -> Result<(), Fai
         v1::EntryState::Committed | v1::EntryState::Certified => Ok(()),
         v1::EntryState::Rejected => {
             let reason = view.reason.unwrap_or_default();
-            Err(Failure::failed(format!(
-                "entry {id} was rejected by the rules: {reason}"
-            )))
+            let message = format!("entry {id} was rejected by the rules: {reason}");
+            Err(Failure::refused(reason, message))
         }
         // The key tells this from a proven absence.
         _ => Err(
