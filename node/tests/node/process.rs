@@ -241,7 +241,11 @@ mod cluster {
         assert_eq!(has_leader().await, Some(false));
 
         cluster.run_ok("init", 1, &["--wait", "20"]).await;
-        assert_eq!(has_leader().await, Some(true));
+        eventually(async || match has_leader().await {
+            Some(true) => Ok(()),
+            other => Err(format!("has_leader is {other:?}")),
+        })
+        .await;
         // The same node again: another one may not have heard of it yet, and then forms the same
         // cluster from the same genesis, which Raft allows.
         let text = cluster.run_ok("init", 1, &[]).await;
