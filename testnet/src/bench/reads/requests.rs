@@ -12,8 +12,10 @@ use cairn_ledger::encoding::canonical;
 use cairn_ledger::engine::own_values;
 use cairn_ledger::hash::{self, Hash};
 use cairn_proto::http::Route;
+use cairn_proto::schema::Described as _;
 use cairn_proto::v1;
 use ed25519_dalek::SigningKey;
+use prost::Message as _;
 use serde_json::{Map, Value};
 
 use super::AUTHOR;
@@ -34,6 +36,8 @@ pub struct Requests {
     /// The leaves of the entries that write to the register.
     register_leaves: Vec<u64>,
     height: u64,
+    /// A certified checkpoint, as an auditor has saved it.
+    checkpoint: Value,
     lottery: String,
     applicants: u64,
     /// The register has as many names.
@@ -79,12 +83,17 @@ impl Requests {
                 break;
             }
         }
+        let newest = node.get_checkpoint(v1::GetCheckpointRequest::default());
+        let newest = newest.await?.into_inner().checkpoint;
+        let newest = newest.context("no checkpoint")?.encode_to_vec();
+        let checkpoint = cairn_json::write::message(v1::Checkpoint::schema(), &newest);
         Ok(Requests {
             chain_id: load.author.chain.id,
             member: load.node.raft_id,
             entries,
             register_leaves,
             height,
+            checkpoint: checkpoint.context("an unreadable checkpoint")?,
             lottery,
             applicants: applicants.into(),
             codes: code_files::read(codes)?,
@@ -120,6 +129,7 @@ impl Requests {
             "start_leaf" | "old_size" => rng.below(self.entries.len() as u64).into(),
             "leaf_indexes" => return batch("start_leaf"),
             "height" => (1 + rng.below(self.height)).into(),
+            "checkpoint" => self.checkpoint.clone(),
             "lottery_id" => self.lottery.clone().into(),
             "serial" => rng.below(self.applicants).into(),
             "namespace" => code::NAMESPACE.into(),
