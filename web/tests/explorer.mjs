@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
-import { test } from "./time-limit.mjs";
+import { TAKES_PICTURE, test } from "./time-limit.mjs";
 import { ANSWERED, HALL, PHONE, barriers, open, shot } from "./browser.mjs";
 import { files, liar } from "./servers.mjs";
 
@@ -32,7 +32,7 @@ export function explorer(world) {
   const find = (page, wanted) =>
     answer(page, () => search(page, wanted));
 
-  test("the overview names members and policy, and every entry of the ledger has a page in Chinese", async (t) => {
+  test("the overview names members and policy, and every entry of the ledger has a page in Chinese", TAKES_PICTURE, async (t) => {
     await world.net.done;
     const page = await visit(t, `${first()}/#/log`, "zh-CN");
     await page.waitForSelector(".progress .shape");

@@ -1,6 +1,6 @@
 // The hall's screen during a housing draw, from the contributions to the last flat. `world` has the testnet and the browser.
 import assert from "node:assert/strict";
-import { extended, test } from "./time-limit.mjs";
+import { TAKES_PICTURE, extended, test } from "./time-limit.mjs";
 import { HALL, PHONE, barriers, open, shot } from "./browser.mjs";
 import { MINUTE } from "./wait.mjs";
 
@@ -68,7 +68,7 @@ export function housingDay(world) {
     await shot(page, "objection-phone-zh", true);
   });
 
-  extended("the hall's screen calls each family, shows the free flats, and fits from the first stage to the last", async (t) => {
+  extended("the hall's screen calls each family, shows the free flats, and fits from the first stage to the last", TAKES_PICTURE, async (t) => {
     const { net, browser } = world;
     const title = "湖滨花园 2026 年第一批保障性住房公开摇号";
     const rules = { title, closed: true, order_of_choice: true, first_number: 1, with_dice: true, representatives: 6, units: FLATS };

@@ -1,7 +1,7 @@
 // What people do with the page, each way in a real browser against real nodes.
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
-import { after, before, test } from "./time-limit.mjs";
+import { TAKES_PICTURE, after, before, test } from "./time-limit.mjs";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { HALL, PHONE, barriers, choose, closeAll, film, launch, open, reopen, scanned, shot, visitors } from "./browser.mjs";
@@ -68,7 +68,7 @@ test("the program has no path of this clone or of cargo's registry, which would 
   assert.ok(program.includes("/crates/") && !program.includes("registry/src"));
 });
 
-test("the hall sees every stage as it happens, also when the node behind the screen dies", async () => {
+test("the hall sees every stage as it happens, also when the node behind the screen dies", TAKES_PICTURE, async () => {
   const [first] = net.nodes();
   const hall = await browser.newContext({ ...HALL, locale: "zh-CN" });
   const page = await open(hall, `${first}/`);
@@ -106,7 +106,7 @@ test("the hall sees every stage as it happens, also when the node behind the scr
   }
 });
 
-test("a winner and a loser read their results on a slow phone, and no secret leaves it", async () => {
+test("a winner and a loser read their results on a slow phone, and no secret leaves it", TAKES_PICTURE, async () => {
   const context = await phone();
   const page = await open(context, `${net.nodes()[0]}/#/receipt`);
   const sent = [];
@@ -220,7 +220,7 @@ test("anybody draws the lottery again, and sees what one digit changes", async (
   await context.close();
 });
 
-test("a gate reads passes by camera and by scanner, and goes on without a network", async () => {
+test("a gate reads passes by camera and by scanner, and goes on without a network", TAKES_PICTURE, async () => {
   await net.done;
   const codes = Object.fromEntries(
     ["green", "red"].map((status) => [status, readFileSync(`${net.folder}/proofs/code-${status}.proof`)]),

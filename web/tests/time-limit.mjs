@@ -20,3 +20,6 @@ export const after = (hook) => unlimited.after(hook, { timeout });
 export function extended(...words) {
   if (!process.env.CAIRN_TEST_QUICK) test(...words);
 }
+
+/** The options of a test that takes a picture for the manual. Only these tests run then, so that no other lottery appears. */
+export const TAKES_PICTURE = { only: Boolean(process.env.CAIRN_TEST_PICTURES) };
