@@ -26,9 +26,10 @@ fn status_fails_until_the_cluster_has_a_leader() {
     assert_eq!(output.status.code(), Some(1));
     assert_eq!(status["healthy"], false);
     assert_eq!(status["ledger"]["has_leader"], false);
+    rig.is_refused_as("NO_LEADER", "status");
 
     rig.bootstrap();
-    rig.ok_after("not healthy", "status");
+    until("exit status: 0", || rig.cairn("status").status.to_string());
     let status = rig.json("status");
     assert_eq!(status["healthy"], true);
     assert_eq!(status["ledger"]["has_leader"], true);

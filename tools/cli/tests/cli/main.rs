@@ -46,6 +46,7 @@ mod scene;
 mod search;
 mod slow;
 mod softhsm;
+mod status;
 mod transaction_readers;
 mod trust;
 mod usage;

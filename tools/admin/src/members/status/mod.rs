@@ -67,7 +67,7 @@ pub struct Status {
 pub struct LedgerStatus {
     /// Unknown unless a quorum has cosigned recently.
     pub health: Health,
-    /// Whether any node knows a leader. `None` if no node reports that.
+    /// True if any node knows a leader, and false if all nodes that responded report none.
     pub has_leader: Option<bool>,
     /// Height of the newest certified block.
     pub height: u64,
@@ -118,13 +118,16 @@ pub struct NodeStatus {
     pub answer: Result<NodeAnswer, String>,
 }
 
+/// Whether a node knows a leader, or why the request failed. `None` for a replica, and for a node of release 0.1.4.
+pub type LeaderReport = Result<Option<bool>, String>;
+
 /// The newest certificate of one node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NodeAnswer {
-    /// Unknown if no node shows a recent certificate.
+    /// Unknown if no node shows a recent certificate, or if the request for the leader failed.
     pub health: Health,
-    /// Whether the node knows a leader. `None` for a replica, and for a node of release 0.1.4.
-    pub has_leader: Option<bool>,
+    /// Whether the node knows a leader.
+    pub has_leader: LeaderReport,
     /// Height of its newest certified block.
     pub height: u64,
     /// Number of later blocks up to the newest certified one.
@@ -157,7 +160,7 @@ struct Answer {
     view: View,
     /// The members of the view's epoch.
     members: v1::MemberSet,
-    has_leader: Option<bool>,
+    has_leader: LeaderReport,
     /// When it answered, by this machine's clock.
     at_ms: u64,
     took: Duration,
@@ -187,9 +190,10 @@ struct Cosigned {
 async fn ask(settings: &Settings, node: &str) -> Result<Answer, Failure> {
     let session = session::connect(&settings.alone(node, ANSWER_WITHIN)).await?;
     let answer = poll_until_complete(&session).await?;
-    let has_leader = poll_for_leader(&session).await?;
+    // After a failure, the certificate still counts, because it may show a fork.
+    let has_leader = poll_for_leader(&session).await;
     Ok(Answer {
-        has_leader,
+        has_leader: has_leader.map_err(|failure| failure.to_string()),
         ..answer
     })
 }
@@ -255,7 +259,7 @@ async fn poll_node(session: &Session) -> Result<Answer, Failure> {
     Ok(Answer {
         members: session.members_of(view.epoch).unwrap_or_default(),
         view,
-        has_leader: None,
+        has_leader: Ok(None),
         at_ms: system::now_ms(),
         took,
     })
@@ -360,14 +364,17 @@ impl Newest<'_> {
         let (height, latest_as_of_ms) = (answer.view.height, answer.view.latest_as_of_ms);
         let others_went_on = height < self.view.height || !self.is_old(self.view.latest_as_of_ms);
         let health = match self.is_old(latest_as_of_ms) {
-            false if answer.has_leader == Some(false) => Health::NoLeader,
-            false => Health::Healthy,
+            false => match answer.has_leader {
+                Ok(Some(false)) => Health::NoLeader,
+                Ok(_) => Health::Healthy,
+                Err(_) => Health::Unknown,
+            },
             true if others_went_on => Health::Behind,
             true => Health::Unknown,
         };
         NodeAnswer {
             health,
-            has_leader: answer.has_leader,
+            has_leader: answer.has_leader.clone(),
             height,
             missing_blocks: self.missing_blocks(height),
             latest_as_of_ms,
@@ -405,7 +412,13 @@ fn compare(asked: &[(String, Result<Answer, String>)]) -> Status {
     }
     let members = latest.members.members.iter();
     let members = members.map(|member| newest.member(member, cosigned.get(&member.raft_id)));
-    let has_leader = answers().filter_map(|answer| answer.has_leader).max();
+    let has_leader = if answers().any(|answer| answer.has_leader == Ok(Some(true))) {
+        Some(true)
+    } else if answers().all(|answer| answer.has_leader == Ok(Some(false))) {
+        Some(false)
+    } else {
+        None
+    };
     let health = if newest.is_old(view.latest_as_of_ms) {
         Health::Unknown
     } else if has_leader == Some(false) {

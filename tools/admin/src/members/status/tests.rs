@@ -37,7 +37,7 @@ fn answer(height: u64, cosigned: &[(u64, u64)]) -> Answer {
             cosigned,
         },
         members: members(),
-        has_leader: Some(true),
+        has_leader: Ok(Some(true)),
         at_ms: NOW,
         took: Duration::from_millis(7),
     }
@@ -113,7 +113,7 @@ fn a_recent_certificate_without_a_leader_is_not_healthy() {
     use Health::{Healthy, NoLeader};
     let with = |has_leader| {
         Ok(Answer {
-            has_leader,
+            has_leader: Ok(has_leader),
             ..answer(9, &[(1, 0), (2, 0), (3, 0), (4, 0)])
         })
     };
@@ -136,12 +136,7 @@ fn a_recent_certificate_without_a_leader_is_not_healthy() {
             Some(true),
             [Healthy, Healthy],
         ),
-        (
-            [None, Some(false)],
-            NoLeader,
-            Some(false),
-            [Healthy, NoLeader],
-        ),
+        ([None, Some(false)], Healthy, None, [Healthy, NoLeader]),
         ([None, None], Healthy, None, [Healthy, Healthy]),
     ] {
         let status = compared(reports.map(with).into());
@@ -153,6 +148,17 @@ fn a_recent_certificate_without_a_leader_is_not_healthy() {
         );
         assert_eq!(health_of_members(&status), [Healthy; 4]);
     }
+}
+
+#[test]
+fn a_failed_request_for_the_leader_is_unknown_and_hides_no_fork() {
+    let all = [(1, 0), (2, 0), (3, 0), (4, 0)];
+    let mut other = answer(9, &all);
+    other.view.header_hash = Hash([77; 32]);
+    other.has_leader = Err("overloaded".to_owned());
+    let status = compared(vec![Ok(answer(9, &all)), Ok(other)]);
+    assert_eq!(health_of_node(&status.nodes[1]), Health::Unknown);
+    assert!(status.fork.is_some());
 }
 
 #[test]

@@ -17,7 +17,8 @@ pub const EXAMPLE: &str = "\
 Example:
   cairn status --node 127.0.0.1:7401,127.0.0.1:7402 --genesis genesis.bin
 
-This command queries every node, instead of only the first node that responds.
+This command queries every node, instead of only the first node that responds. The command exits
+with 1 if a member or a node is not healthy, for example because a node knows no leader.
 
 A member without a recent cosignature is shown as unknown. That member's node may be down, behind,
 or cut off from the nodes that you queried. Pass more nodes to --node for a more complete picture.
@@ -31,6 +32,10 @@ pub(super) async fn status(global: &Global) -> Result<(), Failure> {
     if let Some([one, other]) = &status.fork {
         let message = format!("{one} and {other} show different certified blocks of one height");
         return Err(Failure::fork(message).because(Cause::TwoLogs));
+    }
+    if view.ledger.as_ref().is_some_and(|l| l.state == NO_LEADER) {
+        let message = "the nodes know no leader, so they cannot record entries";
+        return Err(Failure::failed(message).with_key("NO_LEADER"));
     }
     match view.healthy {
         true => Ok(()),
@@ -55,7 +60,7 @@ struct StatusView {
 #[derive(Debug, Serialize)]
 struct LedgerView {
     state: &'static str,
-    /// Null if no node reports it.
+    /// Null if the nodes do not show it.
     has_leader: Option<bool>,
     height: u64,
     tree_size: u64,
@@ -80,7 +85,7 @@ struct MemberView {
     seconds_ago: Option<f64>,
 }
 
-/// Either `error` is null, or all fields about the answer are.
+/// Without a valid certificate, all fields about the response are null.
 #[derive(Debug, Serialize)]
 struct NodeView {
     node: String,
@@ -193,17 +198,6 @@ impl LedgerView {
         self.state != UNKNOWN
     }
 
-    /// A further line, unless a node knows a leader.
-    fn leader_text(&self) -> &'static str {
-        match self.has_leader {
-            Some(true) => "",
-            Some(false) => {
-                "\nthese nodes cannot record entries; cairn-node status shows the cause on a node's machine"
-            }
-            None => "\nthese nodes do not report whether a leader accepts entries",
-        }
-    }
-
     fn text(&self, members: &[MemberView]) -> String {
         let (height, time) = (count(self.height), &self.latest_as_of);
         let ago = ago(self.seconds_ago);
@@ -213,13 +207,21 @@ impl LedgerView {
             many(self.min_roles.into(), "role")
         );
         let all = members.len();
-        if self.is_recent() {
-            let state = self.state;
-            let leader = self.leader_text();
+        if self.state == NO_LEADER {
+            return format!(
+                "{NO_LEADER}: block {height} certified, latest as of {time}, {ago}\n\
+                 these nodes cannot record entries; cairn-node status shows the cause on a node's machine"
+            );
+        }
+        if self.state == HEALTHY {
+            let leader = match self.has_leader {
+                Some(_) => "",
+                None => "\nthese nodes do not show whether a leader accepts entries",
+            };
             let healthy = members.iter().filter(|member| member.state == HEALTHY);
             let healthy = healthy.count();
             return format!(
-                "{state}: block {height} certified, latest as of {time}, {ago}\n\
+                "{HEALTHY}: block {height} certified, latest as of {time}, {ago}\n\
                  {healthy} of {all} members cosign; {needed}{leader}"
             );
         }
@@ -269,16 +271,18 @@ impl MemberView {
 impl NodeView {
     fn of(status: &NodeStatus) -> NodeView {
         let answer = status.answer.as_ref().ok();
+        let has_leader = answer.map(|answer| &answer.has_leader);
+        let leader_error = has_leader.and_then(|report| report.as_ref().err());
         NodeView {
             node: status.node.clone(),
             state: answer.map_or(NO_ANSWER, |answer| state(answer.health)),
-            has_leader: answer.and_then(|answer| answer.has_leader),
+            has_leader: has_leader.and_then(|report| *report.as_ref().ok()?),
             height: answer.map(|answer| answer.height),
             missing_blocks: answer.map(|answer| answer.missing_blocks),
             latest_as_of: answer.map(|answer| timestamp(answer.latest_as_of_ms)),
             seconds_ago: answer.map(|answer| seconds(answer.age_ms)),
             answer_seconds: answer.map(|answer| answer.took.as_secs_f64()),
-            error: status.answer.as_ref().err().cloned(),
+            error: status.answer.as_ref().err().or(leader_error).cloned(),
         }
     }
 
@@ -295,8 +299,10 @@ impl NodeView {
         };
         let (height, lag, ago) = (count(height), lag(missing), ago(age));
         let took = (took * 1e3).round();
+        let error = self.error.as_ref().map(|error| format!("; {error}"));
+        let error = error.unwrap_or_default();
         format!(
-            "{node}: {state}; block {height}{lag}, latest as of {ago}; responded within {took} ms"
+            "{node}: {state}; block {height}{lag}, latest as of {ago}; responded within {took} ms{error}"
         )
     }
 }
@@ -342,7 +348,7 @@ mod tests {
                 node: "a:1".to_owned(),
                 answer: Ok(NodeAnswer {
                     health: Health::Healthy,
-                    has_leader: Some(true),
+                    has_leader: Ok(Some(true)),
                     height: 1_200,
                     missing_blocks: 0,
                     latest_as_of_ms: 0,
