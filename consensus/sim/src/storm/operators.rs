@@ -202,7 +202,8 @@ impl Storm {
         let lock = ledger.lock_backup()?;
         let (core, versions) = (world.core(id), ledger.clone());
         // A repair discards the snapshots. Until the next one, an erased body prevents a rebuild.
-        let repairs = self.mechanisms.has(Mechanism::SelfRepair);
+        let repairs =
+            self.mechanisms.has(Mechanism::SelfRepair) || self.mechanisms.has(Mechanism::Repair);
         let lacks_base = move |it: &SimDatabaseVersions| {
             repairs && it.snapshots().is_ok_and(|all| all.is_empty())
         };
