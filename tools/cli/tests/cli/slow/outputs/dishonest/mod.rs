@@ -30,6 +30,10 @@ const NOT_WALKED: &[(&str, &str)] = &[
         "clients build the same proof from GetConsistencyProof",
     ),
     (
+        "GetLeaderStatus",
+        "it has no proof, and the status reports each node's response: see status.rs",
+    ),
+    (
         "GetLottery",
         "clients ask for the same proof with GetMapProof",
     ),
