@@ -4,13 +4,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use cairn_consensus::recovery::backup::StageError;
 use cairn_consensus::{Core, DataError, ErasureStep, SnapshotRules, is_disk_full};
 use cairn_ledger::encoding::canonical;
 use cairn_proto::v1::{self, EntryKind};
 use cairn_sim::fixture::GRANTERS;
 use cairn_sim::storm::begin;
 use cairn_sim::world::{Setup, World};
-use cairn_storage::{Batch, Disk as _, Durability, StateStore};
+use cairn_storage::{Batch, DatabaseVersions as _, Disk as _, Durability, StateStore};
 use tokio::time::sleep;
 
 use crate::repair::{back_up, restored};
@@ -118,6 +119,43 @@ fn a_rebuilt_state_is_swept_only_for_a_backup() {
         let [_, _, (_, rebuilt), ..] = world.disks(1).1.contents();
         assert!(rebuilt.contains(&body));
         assert!(!back_up(&world).await.1.contents().contains(&body));
+    });
+}
+
+/// The limit that docs/reference/backups.md describes, and both ways around it.
+#[test]
+fn without_a_snapshot_a_backup_is_refused_until_the_newest_block_is_certified() {
+    run_with(1, SETUP, |world| async move {
+        erase(&world).await;
+        world.core(1).unwrap().purge_erased();
+        pause().await;
+        let (certified, _) = back_up(&world).await;
+        world.kill(&[3]).await;
+        pause().await;
+        let (other, waiting) = (world.core(2).unwrap(), world.ledger.evidence(0, 3));
+        other.submit(vec![waiting], v1::WaitFor::Committed).await;
+        pause().await;
+        // A repair of the Raft log can leave a node without snapshots.
+        world.kill(&[1]).await;
+        let (_, versions) = world.disks(1);
+        for (height, _) in versions.snapshots().unwrap() {
+            versions.remove_snapshot(height).unwrap();
+        }
+        world.start(1).await.unwrap();
+        pause().await;
+
+        let refusal = world.core(1).unwrap().stage_backup().await.unwrap_err();
+        assert!(
+            matches!(refusal, StageError::Io(DataError::Unsuitable(_))),
+            "{refusal:?}"
+        );
+        assert_eq!(other.stage_backup().await.unwrap().header, certified.header);
+
+        world.start(3).await.unwrap();
+        pause().await;
+        let (later, state) = back_up(&world).await;
+        assert_ne!(later.header, certified.header);
+        restored(&world, &later, &state);
     });
 }
 
