@@ -59,9 +59,11 @@ pub fn run(flags: Flags, output: Output) -> anyhow::Result<()> {
     }
     let remedy = |cause| Remedy::of(cause, &deployment, config.as_ref().ok());
     let checks = report.checks.iter();
+    // Starting a stopped node comes before the advice for any other warning.
+    let can_wait = |it: &Check| it.result == CHECK && it.cause != Some(Cause::NotRunning);
     let causes = checks
         .clone()
-        .filter_map(|it| Some((it.result == CHECK, it.cause?)));
+        .filter_map(|it| Some((can_wait(it), it.cause?)));
     let next = causes.min().map(|(_, cause)| remedy(cause));
     for line in next.iter().flat_map(Remedy::lines) {
         output.line(line);
@@ -147,7 +149,7 @@ impl Report {
             text = format!("{text}; {reason}");
         }
         if cause == Cause::NotRunning {
-            self.add(OK, "node", text + remark, Some(cause));
+            self.add(CHECK, "node", text + remark, Some(cause));
         } else {
             self.add(WRONG, "node", text, Some(cause));
         }

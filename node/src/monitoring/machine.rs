@@ -87,7 +87,7 @@ type Found = anyhow::Result<(String, Option<String>)>;
 
 /// Checks the certificate of each listener, and that those of its clients can be read.
 pub fn certificates(config: &Config) -> Vec<Found> {
-    let none = "none: client connections are not encrypted";
+    let none = "none for the public and for offices, so their connections are not encrypted";
     let shared = config.tls.clone();
     let mut found = vec![shared.map_or(Ok((none.to_owned(), None)), certificate)];
     for (key, listener) in config.restricted_listeners() {

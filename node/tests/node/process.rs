@@ -340,7 +340,10 @@ mod cluster {
         assert_eq!(text.matches("ok     member").count(), 2, "{text}");
         assert_eq!(text.matches("WRONG  member").count(), 1, "{text}");
         let (_, text) = cluster.run("doctor", leader, &[]).await;
-        assert!(text.contains("is not running"), "{text}");
+        assert!(
+            text.contains("check  node         is not running"),
+            "{text}"
+        );
         assert_eq!(text.matches("ok     member").count(), 3, "{text}");
         for number in 13..=20 {
             let status = cluster.certified(other, cluster.evidence(number)).await;
