@@ -6,6 +6,7 @@ use std::path::PathBuf;
 
 use anyhow::Context as _;
 
+use super::keys::write_private;
 use super::layout::Layout;
 use super::plan::{ClusterPlan, NodePlan, append_config};
 use super::programs::Programs;
@@ -22,7 +23,7 @@ pub fn enable(layout: &Layout, plan: &ClusterPlan) -> anyhow::Result<()> {
     for name in ["auditor", "node-tls"] {
         let made = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()])?;
         fs::write(certificate(layout, name), made.cert.pem())?;
-        fs::write(layout.key(name), made.key_pair.serialize_pem())?;
+        write_private(&layout.key(name), &made.key_pair.serialize_pem())?;
     }
     for node in &plan.nodes {
         // Dotted keys open no table, so further settings can be appended.

@@ -3,6 +3,9 @@
 //! New keys come from `cairn key new`. A repeatable demo derives them from its seed instead:
 //! anybody with the seed knows all keys, so use them only for tests.
 
+use std::fs::File;
+use std::io::Write as _;
+use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::Path;
 
 use anyhow::Context as _;
@@ -95,6 +98,16 @@ pub fn write_key(path: &Path, purpose: Purpose, mut secret: [u8; 32]) -> anyhow:
         .with_context(|| format!("cannot write the key {}", path.display()))
 }
 
+/// Writes a file that only its owner can read.
+pub fn write_private(path: &Path, text: &str) -> anyhow::Result<()> {
+    let mut options = File::options();
+    options.write(true).create(true).truncate(true).mode(0o600);
+    let written = options
+        .open(path)
+        .and_then(|mut file| file.write_all(text.as_bytes()));
+    written.with_context(|| format!("cannot write {}", path.display()))
+}
+
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
@@ -128,5 +141,11 @@ mod tests {
         let text = std::fs::read_to_string(&path).unwrap();
         assert!(text.starts_with("cairn-seed-key-v1 3fff"), "{text}");
         assert!(write_key(&path, Purpose::Tag, [0; 32]).is_err());
+
+        let path = folder.path().join("tls.key");
+        write_private(&path, "secret").unwrap();
+        let mode = std::fs::metadata(&path).unwrap().permissions().mode();
+        assert_eq!(mode & 0o7777, 0o600);
+        assert_eq!(std::fs::read_to_string(&path).unwrap(), "secret");
     }
 }

@@ -5,8 +5,7 @@
 //! draw is computed again, and the whole chain is replayed.
 
 use std::fs;
-use std::io::{BufRead as _, BufReader, Write as _};
-use std::os::unix::fs::OpenOptionsExt as _;
+use std::io::{BufRead as _, BufReader};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
@@ -19,6 +18,7 @@ use super::lottery::Drawn;
 use super::state::Demo;
 use crate::harness::cairn::{Answer, Cairn, Field, args};
 use crate::harness::cluster::Cluster;
+use crate::harness::keys::write_private;
 use crate::scene::edit_middle;
 use crate::steps::thousands;
 
@@ -261,13 +261,7 @@ async fn applicant_proofs(demo: &Demo, id: &str) -> anyhow::Result<Vec<Applicant
 
 /// An applicant's own line of the receipts.
 fn write_slip(path: &Path, header: &str, line: &str) -> anyhow::Result<()> {
-    let mut file = fs::File::options()
-        .write(true)
-        .create(true)
-        .truncate(true)
-        .mode(0o600)
-        .open(path)?;
-    Ok(writeln!(file, "{header}\n{line}")?)
+    write_private(path, &format!("{header}\n{line}\n"))
 }
 
 async fn offline(
