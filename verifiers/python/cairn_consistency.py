@@ -214,15 +214,19 @@ def explain(file: Message, chain_id: bytes, trace: Trace, saved: Message | None 
     return tell(check(file, chain_id, trace, saved), is_own=saved is not None)
 
 
+def count_entries(header: Message) -> str:
+    return "1 entry" if header.tree_size == 1 else f"{header.tree_size} entries"
+
+
 def tell(extension: Extension, is_own: bool) -> Iterator[str]:
     held, certified = extension
     new = certified.header
     institutions = ", ".join(map(visible, certified.institutions))
-    yield f"Block {new.height} has a log of {new.tree_size} entries."
+    yield f"Block {new.height} has a log of {count_entries(new)}."
     yield f"It was the latest at {format_time(certified.latest_ms)}, certified by: {institutions}."
     if held:
         old = held.header
-        yield f"That log extends the log of block {old.height}, whose {old.tree_size} entries are unchanged."
+        yield f"That log extends the log of block {old.height}, and leaves its {count_entries(old)} unchanged."
         header_hash = domain("cairn v1 header", old.raw).hex()
         yield f"The earlier block was the latest at {format_time(held.latest_ms)}. Its header hash is {header_hash}."
         if not is_own:
