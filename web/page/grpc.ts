@@ -37,7 +37,8 @@ export async function* stream(
   try {
     answer = await fetch(`${node}/cairn.v1.${method}`, {
       method: "POST",
-      headers: { "content-type": "application/grpc-web+proto", "x-grpc-web": "1" },
+      // The page shows the age of each response itself, also during an outage.
+      headers: { "content-type": "application/grpc-web+proto", "x-grpc-web": "1", "cairn-max-age": "any" },
       body,
       signal,
       credentials: "omit",

@@ -252,6 +252,7 @@ impl HeldCode {
                 namespace,
                 key,
                 min_tree_size: 0,
+                local: true,
             }
             .encode_to_vec(),
         )

@@ -160,14 +160,27 @@ pub fn name_hash(author: &str, name: &str) -> Result<String, JsError> {
     Ok(kv::name_hash(&hash("the office's id", author)?.0, name).to_string())
 }
 
-/// The request of `ListVersions`. With version 0 it is also that of `GetValue`, which has the same fields and answer.
+/// The request of `GetValue`. The page reads locally, so that it works without a quorum.
 #[wasm_bindgen(js_name = askName)]
-pub fn name_request(author: &str, name: String, from_version: f64) -> Result<Vec<u8>, JsError> {
+pub fn name_request(author: &str, name: String) -> Result<Vec<u8>, JsError> {
+    let request = v1::GetValueRequest {
+        author: hash("the office's id", author)?.to_bytes(),
+        name,
+        min_tree_size: 0,
+        local: true,
+    };
+    Ok(request.encode_to_vec())
+}
+
+/// The request of `ListVersions`.
+#[wasm_bindgen(js_name = askVersions)]
+pub fn versions_request(author: &str, name: String, from_version: f64) -> Result<Vec<u8>, JsError> {
     let request = v1::ListVersionsRequest {
         author: hash("the office's id", author)?.to_bytes(),
         name,
         from_version: from_version as u64,
         min_tree_size: 0,
+        local: true,
     };
     Ok(request.encode_to_vec())
 }
@@ -179,6 +192,7 @@ pub fn latest_request(name_hashes: Vec<String>) -> Result<Vec<u8>, JsError> {
     let name_hashes = name_hashes.iter().map(|name| name.to_bytes()).collect();
     Ok(v1::BatchGetValuesRequest {
         name_hashes,
+        local: true,
         ..Default::default()
     }
     .encode_to_vec())
@@ -193,7 +207,7 @@ fn hashes(texts: Vec<String>) -> Result<Vec<Hash>, Rejected> {
 impl Ledger {
     /// The latest version in a node's answer to `askName`.
     pub fn named(&self, author: &str, name: &str, response: &[u8]) -> Result<Named, JsError> {
-        let response = v1::ListVersionsResponse::decode(response).map_err(Rejected::new)?;
+        let response = v1::GetValueResponse::decode(response).map_err(Rejected::new)?;
         let proof = response.proof.unwrap_or_default();
         if hex::encode(&proof.author) != author || proof.name != name {
             return Err(Rejected::new("the node proved another name").into());
@@ -201,7 +215,7 @@ impl Ledger {
         Ok(self.verify_name(proof)?)
     }
 
-    /// `named` with the earlier versions in a node's answer to `askName`.
+    /// `named` with the earlier versions in a node's answer to `askVersions`.
     #[wasm_bindgen(js_name = withEarlier)]
     pub fn with_earlier(&self, named: &Named, response: &[u8]) -> Result<Named, JsError> {
         let response = v1::ListVersionsResponse::decode(response).map_err(Rejected::new)?;

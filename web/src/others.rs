@@ -36,6 +36,7 @@ impl Lottery {
             namespace: UNCERTIFIED_NAMESPACE.to_owned(),
             key: others::key(&self.state)?.to_vec().into(),
             min_tree_size: 0,
+            local: true,
         };
         Some(request.encode_to_vec())
     }

@@ -133,6 +133,7 @@ impl Lottery {
             namespace: PLACE_NAMESPACE.to_owned(),
             key: place_key(&self.id, self.state.attempt, serial.into()).into(),
             min_tree_size: 0,
+            local: true,
         };
         request.encode_to_vec()
     }

@@ -29,6 +29,7 @@ pub fn lottery(id: &str) -> Result<Vec<u8>, JsError> {
         namespace: cairn_ledger::apps::lottery::NAMESPACE.to_owned(),
         key: hash("the lottery's id", id)?.to_bytes(),
         min_tree_size: 0,
+        local: true,
     };
     Ok(request.encode_to_vec())
 }

@@ -87,6 +87,7 @@ impl Renewal {
             namespace: key.namespace().to_owned(),
             key: key.key().to_vec().into(),
             min_tree_size: 0,
+            local: true,
         };
         Some(request.encode_to_vec())
     }

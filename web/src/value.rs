@@ -53,6 +53,7 @@ pub fn request(namespace: String, key: &str) -> Result<Vec<u8>, JsError> {
         namespace,
         key,
         min_tree_size: 0,
+        local: true,
     }
     .encode_to_vec())
 }

@@ -2,7 +2,7 @@
 //
 // It has no tick and no green. The page proves what an office wrote, and that can be a revocation.
 
-import { type Certificate, type Named, askName, isName, visible } from "../../generated/cairn.js";
+import { type Certificate, type Named, askName, askVersions, isName, visible } from "../../generated/cairn.js";
 import { type Answer, Unknown } from "../answer.js";
 import { officeLink, officeOf } from "../authors.js";
 import { type Child, h } from "../dom.js";
@@ -43,7 +43,7 @@ export async function value(place: Place): Promise<Child> {
 }
 
 async function present(session: Session, author: string, name: string): Promise<Answer<Proven>> {
-  const found = await session.ask("KvService/GetValue", askName(author, name, 0), (answer) => {
+  const found = await session.ask("KvService/GetValue", askName(author, name), (answer) => {
     const named = session.ledger.named(author, name, answer);
     return { named, certificate: named.certificate() };
   });
@@ -69,7 +69,7 @@ function withPrevious(session: Session, author: string, name: string): () => Pro
 
 /** Adds some of the versions before the known ones. */
 function withEarlier(session: Session, known: Named): Promise<Answer<Named>> {
-  const request = askName(known.authorId(), known.exactName(), (known.numbers()[0] ?? 1) - 1);
+  const request = askVersions(known.authorId(), known.exactName(), (known.numbers()[0] ?? 1) - 1);
   return session.fetch("KvService/ListVersions", request, (answer) => session.ledger.withEarlier(known, answer));
 }
 
