@@ -137,7 +137,7 @@ test("an author lists its values, and does not publish a restricted one", async 
   assert.deepEqual([shown(listing), listing.withheld, listing.rests_on], [["shop/1 2 revoked", "shop/2 1 valid"], 1, "two-indexes"]);
   const alone = await cairn.connect([net.nodes()[0]], net.chain);
   const own = await alone.listValues(key.publicKey, { prefix: "shop/3", ownKey: key });
-  assert.deepEqual([shown(own), own.withheld, own.rests_on], [["shop/3 1 suspected"], 0, "one-index"]);
+  assert.deepEqual([shown(own), own.withheld, own.rests_on], [["shop/3 1 suspected"], 0, "log"]);
   assert.equal((await alone.history(key.publicKey, "shop/3", { ownKey: key })).text, "suspected");
   await assert.rejects(alone.get(key.publicKey, "shop/3", { ownKey: net.key("author-1") }), { reason: "SENDER_NOT_INVOLVED" });
   // A body is empty if it was erased after its proof was made, so the proof is fetched again.

@@ -1,5 +1,6 @@
 // Web servers that clients take for nodes.
 import { createServer } from "node:http";
+import { connect, createServer as createTcpServer } from "node:net";
 import { request } from "./package.mjs";
 
 /** Starts a server on a free port. It stops with the test. */
@@ -27,6 +28,39 @@ export function between(test, node, change) {
     if (!changed) return asked.socket.destroy();
     answer.writeHead(from.status).end(changed);
   });
+}
+
+/**
+ * A firewall that can forget its connections: they stay open, but pass no more bytes. New connections work. `forget` returns the
+ * number of connections. As some proxies do, it invites clients to keep idle connections for a long time.
+ */
+export async function forgetful(test, node) {
+  const { hostname, port } = new URL(node);
+  const sockets = [];
+  const known = new Set();
+  const server = createTcpServer((client) => {
+    const upstream = connect(Number(port), hostname);
+    sockets.push(client, upstream);
+    known.add(client);
+    client.on("data", (bytes) => known.has(client) && upstream.write(bytes));
+    upstream.on("data", (bytes) => {
+      const text = bytes.toString("latin1").replace(/^HTTP\/1\.1 .*\r\n/, "$&keep-alive: timeout=600\r\n");
+      if (known.has(client)) client.write(text, "latin1");
+    });
+    client.on("error", () => undefined).on("close", () => known.delete(client) && upstream.destroy());
+    upstream.on("error", () => undefined).on("close", () => known.has(client) && client.end());
+  });
+  await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
+  test.after(() => {
+    server.close();
+    for (const socket of sockets) socket.destroy();
+  });
+  const forget = () => {
+    const count = known.size;
+    known.clear();
+    return count;
+  };
+  return { url: `http://127.0.0.1:${server.address().port}`, forget };
 }
 
 /** A node that is behind: it repeats its first answer to each read, whatever log size is requested. It passes entries on. */

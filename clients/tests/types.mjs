@@ -13,7 +13,7 @@ import { connect, Gate, hashDocument, Key, makePass, NotFound, type Status, veri
 
 interface Permit { hash: string }
 const permit: Permit = { hash: hashDocument(new Uint8Array()) };
-const ledger = await connect(["notary.example:7401"], "5c0f", { timeoutMs: 5_000 });
+const ledger = await connect(["notary.example:7401"], "5c0f", { timeoutMs: 5_000, local: true });
 const { leaf_index, state }: Status = await ledger.record("evidence", permit, Key.create(), { public: false });
 for await (const { envelope, timestamp_ms } of ledger.entries(leaf_index)) {
   const told: [string, number] = [envelope.subject, timestamp_ms];
@@ -26,7 +26,7 @@ const { version }: { version: number } = await ledger.put("licence/17", "valid",
 const texts: (string | null)[] = (await ledger.history("3b6a", "licence/17")).versions.map(({ text }) => text);
 const listed: string[] = (await ledger.listValues("3b6a", { prefix: "licence/" })).values.map(({ name }) => name);
 const [{ position }] = await ledger.transaction([{ name: "a", value: "b", ifVersion: 0, public: true }], Key.create());
-for await (const { cursor, versions } of ledger.watch("3b6a", { prefix: "licence/" })) {
+for await (const { cursor, versions } of ledger.watch("3b6a", { prefix: "licence/", trustOneIndex: true })) {
   const change: [string, (string | null)[], number | null] = [cursor, versions.map(({ name }) => name), position];
 }
 const reason = (error: unknown): string => (error instanceof NotFound ? error.reason : state);

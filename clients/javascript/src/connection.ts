@@ -3,7 +3,7 @@
 import type { Fields, Key, SignedEntry } from "./entry.js";
 import { checked, InvalidProof, NotFound, Unknown } from "./errors.js";
 import { type Checkpoint, proven } from "./log.js";
-import { type Judge, type Nodes, type Question, sleep, WRONG_ANSWER } from "./nodes.js";
+import { type Judge, type Nodes, WRONG_ANSWER } from "./nodes.js";
 import { ownBodies } from "./own.js";
 import { checkAuthor, type Known, LatestValues } from "./program.js";
 import type { Proof } from "./proof.js";
@@ -13,9 +13,6 @@ import { behind, type Recent } from "./recent.js";
 export const BATCH = 1_000;
 /** The proofs of the map that are requested at once. */
 const PROOFS_IN_FLIGHT = 8;
-/** How often the indexes are asked, and the pause between. A node may get a certificate a moment after another one. */
-const INDEX_ATTEMPTS = 3;
-const INDEX_PAUSE_MS = 100;
 
 /** @internal */
 export type Connection = {
@@ -23,7 +20,9 @@ export type Connection = {
   known: Known;
   nodes: Nodes;
   recent: Recent<Checkpoint>;
-  /** The newest proof of a value of the map, of any age, under a log of at least this size. */
+  /** Whether the session reads registers and documents locally. */
+  local: boolean;
+  /** A local read: the newest proof of a value of the map, of any age, under a log of at least this size. */
   value(namespace: string, key: string, minTreeSize?: number): Promise<Proof>;
   submit(entry: SignedEntry, until: number): Promise<{ leaf_index: number }>;
   /** The proven id of each key's author, which never changes. */
@@ -32,15 +31,33 @@ export type Connection = {
   approvers: Map<string, string>;
 };
 
-/** The log size to request. Before edition 10, a node may have a release that refuses the field. */
-function requestedSize({ known, recent }: Connection): number | undefined {
-  return (known.hasTransactions && recent.minTreeSize) || undefined;
+/** The fields of a request that say how recent the response has to be. @internal */
+export type Consistency = { min_tree_size?: number; local?: true };
+
+/** The fields for a read. A node refuses unknown fields, so each is sent only in an edition whose nodes all know it. @internal */
+export async function consistency({ known, recent }: Connection, local: boolean, until: number): Promise<Consistency> {
+  // If the edition has changed unnoticed, a read without the field would need a quorum.
+  if (local && !known.hasLinearizableReads) await recent.settle(until);
+  return {
+    min_tree_size: (known.hasTransactions && recent.minTreeSize) || undefined,
+    local: (local && known.hasLinearizableReads) || undefined,
+  };
 }
 
-/** Adds the log size that covers this connection's writes to the path of a read. @internal */
-export function sized(connection: Connection, path: string): string {
-  const size = requestedSize(connection);
-  return size ? `${path}${path.includes("?") ? "&" : "?"}min_tree_size=${size}` : path;
+/** Adds these fields to the query of a path. @internal */
+export function withQuery(path: string, fields: Consistency): string {
+  const given = Object.entries(fields).filter(([, value]) => value !== undefined);
+  return given.reduce((url, [name, value]) => `${url}${url.includes("?") ? "&" : "?"}${name}=${value}`, path);
+}
+
+/**
+ * Whether a verified response of this edition can be the result of the read. A node that has missed the change to linearizable
+ * reads responds locally.
+ * @internal
+ */
+export function satisfiesRead(known: Known, local: boolean, edition: number): boolean {
+  const isUnconfirmed = known.noteEdition(edition);
+  return local || !isUnconfirmed;
 }
 
 /** The id of the author that has or had this key. An id is its author's first key. @internal */
@@ -57,8 +74,8 @@ export async function authorOf(connection: Connection, key: string, minTreeSize 
 }
 
 /** The proof of an author's record. Throws if its key is revoked, unless that is allowed. @internal */
-export async function authorRecord(connection: Connection, author: string, allowRevoked: boolean | undefined): Promise<Proof> {
-  const record = connection.recent.current(await connection.value("author", author));
+export async function authorRecord(connection: Connection, author: string, allowRevoked: boolean | undefined, minTreeSize = 0): Promise<Proof> {
+  const record = connection.recent.current(await connection.value("author", author, minTreeSize));
   if (!record.value) throw behind();
   checked(InvalidProof, () => checkAuthor(record.value.public_key === "", allowRevoked === true));
   return record;
@@ -74,46 +91,30 @@ export function proveAll(connection: Connection, keys: [string, string][], minTr
   return inParallel(PROOFS_IN_FLIGHT, () => waiting.next().value, prove);
 }
 
-/** The responses of the indexes of two institutions, or of as many as respond. `signer` verifies a response, and returns its institution. @internal */
-export async function searchIndexes(nodes: Nodes, question: Question, signer: (response: string) => string): Promise<Map<string, Fields>> {
-  const responses = new Map<string, Fields>();
-  const wanted = Math.min(2, nodes.memberCount);
-  let isOver = false;
-  const judge: Judge<void> = (response) => {
-    // By now, the signer may expect the response to another request.
-    if (isOver || responses.size === 2) return;
-    responses.set(checked(InvalidProof, () => signer(response)), JSON.parse(response));
-  };
-  for (let attempt = 0; attempt < INDEX_ATTEMPTS && responses.size < wanted; attempt++) {
-    if (attempt > 0) await sleep(INDEX_PAUSE_MS);
-    await nodes.askAll(question, judge, nodes.deadline(), () => responses.size === 2, [nodes.node, ...nodes.others(nodes.node)]);
-  }
-  isOver = true;
-  return responses;
-}
-
 /**
  * `isRecent` says whether a response is recent enough. If not, the nodes are asked again until the deadline. With `atTreeSize`, the
- * versions are those that were the latest when the log had that size.
+ * versions are those that were the latest when the log had that size, and the read is local. Otherwise, `local` overrides the
+ * session's choice.
  * @internal
  */
-export type LatestOptions = { ownKey?: Key; atTreeSize?: number; isRecent?: (latest: LatestValues) => boolean; until?: number };
+export type LatestOptions = { ownKey?: Key; local?: boolean; atTreeSize?: number; isRecent?: (latest: LatestValues) => boolean; until?: number };
 
 /** The latest versions of the first of at most `BATCH` names, under a certificate of any age. @internal */
 export async function latestValues(connection: Connection, nameHashes: string[], options: LatestOptions = {}): Promise<LatestValues> {
   const { known, nodes, recent } = connection;
   const { ownKey, atTreeSize, isRecent = () => true, until = nodes.deadline() } = options;
+  const local = Boolean(atTreeSize) || (options.local ?? connection.local);
   const judge: Judge<LatestValues> = async (response, more) => {
     const versions: Fields[] = ownKey ? JSON.parse(response).page.versions : [];
     const lacking = versions.filter((version) => version["erased"]).map((version) => version["state"]);
     const bodies = await ownBodies(known, ownKey, lacking, more);
     const latest = await proven(known, more, () => new LatestValues(known, nameHashes, atTreeSize, response, bodies));
     // An own value that is still withheld was erased after its proof was made.
-    if (isRecent(latest) && !(ownKey && latest.hasWithheld)) return latest;
+    if (satisfiesRead(known, local, latest.edition) && isRecent(latest) && !(ownKey && latest.hasWithheld)) return latest;
     latest.free();
     throw behind();
   };
-  const body = JSON.stringify({ name_hashes: nameHashes, min_tree_size: requestedSize(connection), at_tree_size: atTreeSize });
+  const body = JSON.stringify({ name_hashes: nameHashes, at_tree_size: atTreeSize, ...(await consistency(connection, local, until)) });
   try {
     return await recent.newest({ path: "/api/v1/values", body }, judge, until);
   } catch (error) {

@@ -36,6 +36,12 @@ export function wellFormed(what: string, given: string): string {
   return given;
 }
 
+/** An option that is off by default. The text "false" would count as true. */
+export function flag(what: string, given: boolean | undefined): boolean {
+  if (typeof (given ?? false) !== "boolean") throw new Usage(`${what} must be true or false, or be omitted`);
+  return given ?? false;
+}
+
 /** A leaf index or a serial. */
 export function index(what: string, given: number): number {
   if (!Number.isSafeInteger(given) || given < 0) throw new Usage(`${what} must be a whole number from 0 on`);

@@ -1,6 +1,6 @@
 // Proves the values under a name, by the rules of the Rust client.
 
-import { authorOf, type Connection, sized } from "./connection.js";
+import { authorOf, type Connection, consistency, satisfiesRead, withQuery } from "./connection.js";
 import { checked, InvalidProof, NotFound, Unknown, Usage } from "./errors.js";
 import { id, wellFormed } from "./given.js";
 import { type Judge, type Question, WRONG_ANSWER } from "./nodes.js";
@@ -24,17 +24,19 @@ export class Register {
     const given = id("the author's id", author);
     checked(Usage, () => checkName(wellFormed("the name", name)));
     const first = await this.#read(given, name, asked);
-    const proof = first.facts["author_name"] === null ? await this.#read(await authorOf(this.#to, given), name, asked) : first;
+    const proof = first.facts["author_name"] === null ? await this.#read(await authorOf(this.#to, given, first.treeSize), name, asked) : first;
     checked(InvalidProof, () => checkAuthor(proof.authorRevoked, asked.allowRevoked === true));
     return proof;
   }
 
   async #read(author: string, name: string, { isHistory, ownKey }: Asked): Promise<NamedValue> {
-    const { known, nodes, recent } = this.#to;
+    const { known, local, nodes, recent } = this.#to;
+    const until = nodes.deadline();
     const path = `/api/v1/kv/${author}${isHistory ? "/versions" : ""}?name=${encodeURIComponent(name)}`;
     const judge: Judge<NamedValue> = async (answer, more) => {
       const proof = isHistory ? await this.#history(path, answer, more) : this.#verified(JSON.parse(answer).proof);
       if (proof.facts["author"] !== author || proof.facts["name"] !== name) throw new InvalidProof("the node proved another name");
+      if (!satisfiesRead(known, local, known.editionOf(proof.file))) throw behind();
       if (!ownKey) return proof;
       const withheld = ({ versions }: NamedValue) => versions.filter(({ state }) => state === "withheld");
       const own = this.#completed(proof, [], await ownBodies(known, ownKey, withheld(proof), more));
@@ -43,7 +45,8 @@ export class Register {
       return own;
     };
     try {
-      return recent.current(await recent.newest({ path: sized(this.#to, path) }, judge, nodes.deadline()));
+      const fields = await consistency(this.#to, local, until);
+      return recent.current(await recent.newest({ path: withQuery(path, fields) }, judge, until));
     } catch (error) {
       if (!(error instanceof NotFound)) throw error;
       throw new Unknown(`no node proves the value or its absence: ${error.message}`, "", WRONG_ANSWER);

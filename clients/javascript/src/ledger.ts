@@ -1,10 +1,11 @@
 // Records entries, and reads what is recorded.
 
-import { type Connection, proveAll, sized } from "./connection.js";
+import { type Connection, consistency, proveAll, satisfiesRead, withQuery } from "./connection.js";
 import { type Fields, type Key, SignedEntry } from "./entry.js";
 import { checked, InvalidProof, NotFound, Refused, Unknown, Usage } from "./errors.js";
-import { type Bytes, id, index, text } from "./given.js";
+import { type Bytes, flag, id, index, text } from "./given.js";
 import { Register } from "./kv.js";
+import { Lifetime, untilClosed } from "./lifetime.js";
 import { type Listing, type ListOptions, list } from "./listing.js";
 import { type Checkpoint, certified, page } from "./log.js";
 import { type Judge, Nodes, sleep, WRONG_ANSWER } from "./nodes.js";
@@ -22,9 +23,14 @@ const CERTIFIED_MS = 10_000;
 const KEY_POLL_MS = 50;
 /** States of an entry that was submitted and not rejected. */
 const SUBMITTED = ["pending", "committed", "certified"];
+/** The default of `maxAgeMs`. A session that accepts older certificates is meant to read during an outage, so it reads locally. */
+const MAX_AGE_MS = 30_000;
+/** The namespaces of the map whose reads are linearizable. */
+const REGISTERS = "kv";
+const DOCUMENTS = "evidence";
 
 export type Options = {
-  /** The timeout of each call, including all retries. The default is 60 seconds. */
+  /** The timeout of each call, including all retries. The default is 60 seconds, and Infinity means no limit. */
   timeoutMs?: number;
   /**
    * The maximum age of the certificate in a response about the current state: a value, a health code's status, a proof of
@@ -33,6 +39,14 @@ export type Options = {
    * files, `record`, `submit` and puts with `ifVersion`.
    */
   maxAgeMs?: number;
+  /**
+   * Reads registers and documents from a node's own state. A local read works without a quorum, but can miss the latest
+   * writes of other sessions. By default, from edition 11, these reads see every write that was certified before the read
+   * began. A `maxAgeMs` above 30 seconds implies local reads.
+   */
+  local?: boolean;
+  /** Closes the session when the signal is aborted, as `close` does. */
+  signal?: AbortSignal;
   /**
    * The endpoints of read replicas. The default is CAIRN_REPLICA. The library queries replicas first, and never sends them
    * the bodies of entries.
@@ -107,6 +121,11 @@ function rejection({ reason, detail }: { reason: string; detail: string }): stri
   return detail ? `${reason}: ${detail}` : reason;
 }
 
+/** The record of a document never changes, so only its absence can become false. */
+function isRecordedDocument(proof: Proof): boolean {
+  return proof.facts["namespace"] === DOCUMENTS && proof.value !== null;
+}
+
 /**
  * Connects to a ledger.
  *
@@ -117,15 +136,30 @@ function rejection({ reason, detail }: { reason: string; detail: string }): stri
 export async function connect(
   nodes?: string | string[],
   chainId?: string,
-  { timeoutMs = 60_000, maxAgeMs = 30_000, replicas = environment("CAIRN_REPLICA") ?? [] }: Options = {},
+  { timeoutMs = 60_000, maxAgeMs = MAX_AGE_MS, local, signal, replicas = environment("CAIRN_REPLICA") ?? [] }: Options = {},
 ): Promise<Ledger> {
   const named = Array.isArray(nodes) ? nodes : setting("the address of a node", nodes, "CAIRN_NODE").split(",");
   const pinned = id("the chain id", setting("the chain id", chainId, "CAIRN_CHAIN_ID"));
-  const asked = new Nodes(
-    named.map((node) => node.trim()),
-    timeoutMs,
-    (Array.isArray(replicas) ? replicas : replicas.split(",")).map((replica) => replica.trim()).filter(Boolean),
-  );
+  const isLocal = flag("local", local) || maxAgeMs > MAX_AGE_MS;
+  const lifetime = new Lifetime(Lifetime.fromSignal(signal));
+  try {
+    const asked = new Nodes(
+      named.map((node) => node.trim()),
+      timeoutMs,
+      (Array.isArray(replicas) ? replicas : replicas.split(",")).map((replica) => replica.trim()).filter(Boolean),
+      lifetime,
+    );
+    const known = await readGenesis(asked, pinned);
+    const recent = new Recent(asked, certified(known), maxAgeMs);
+    return new Ledger(asked, recent, known, pinned, isLocal);
+  } catch (error) {
+    // The signal may live much longer.
+    lifetime.close();
+    throw error;
+  }
+}
+
+async function readGenesis(asked: Nodes, pinned: string): Promise<Known> {
   const genesis: Judge<Known> = (answer) => checked(InvalidProof, () => new Known(answer, pinned));
   await loading;
   const known = await asked.ask({ path: "/api/v1/genesis" }, genesis, asked.deadline()).catch((error: unknown) => {
@@ -134,7 +168,7 @@ export async function connect(
   });
   // `sign` asks no node, and needs the edition for the defaults of a lottery.
   if (!known.hasEdition) await asked.askAll(CHECKPOINT, certified(known), asked.deadline(), () => true);
-  return new Ledger(asked, known, pinned, maxAgeMs);
+  return known;
 }
 
 /** A connection to the nodes of one ledger. */
@@ -148,18 +182,20 @@ export class Ledger {
   /** @internal */
   constructor(
     nodes: Nodes,
+    recent: Recent<Checkpoint>,
     known: Known,
     readonly chainId: string,
-    maxAgeMs: number,
+    local: boolean,
   ) {
     this.#nodes = nodes;
-    this.#recent = new Recent(nodes, certified(known), maxAgeMs);
+    this.#recent = recent;
     this.#known = known;
     this.#connection = {
       chainId,
       known,
       nodes,
-      recent: this.#recent,
+      recent,
+      local,
       value: (namespace, key, minTreeSize) => this.#value(namespace, key, nodes.deadline(), minTreeSize),
       submit: (entry, until) => this.#submit(entry, until),
       authorIds: new Map(),
@@ -176,6 +212,22 @@ export class Ledger {
   /** The node that currently receives the requests. */
   get node(): string {
     return this.#nodes.node;
+  }
+
+  /**
+   * Closes the session. Its watches end, and its other calls throw a `CairnError` with the cause "SESSION_CLOSED". If a write
+   * has sent its entry, its outcome is unknown.
+   */
+  close(): void {
+    this.#nodes.lifetime.close();
+  }
+
+  /** Runs a watch on a copy of this session, whose requests end when the watch is closed. */
+  #untilClosed<T>(signal: AbortSignal | undefined, open: (ledger: Ledger) => AsyncIterable<T>): AsyncGenerator<T> {
+    return untilClosed(this.#nodes.lifetime, signal, (lifetime) => {
+      const nodes = this.#nodes.within(lifetime);
+      return open(new Ledger(nodes, this.#recent.within(nodes), this.#known, this.chainId, true));
+    });
   }
 
   /**
@@ -444,9 +496,12 @@ export class Ledger {
    *
    * Throws `Unknown` if no node has a recent certificate. In that case, call `watch` again with the `cursor` of the last
    * change that you applied.
+   *
+   * The iteration ends when `signal` is aborted, when `return` is called, or when the session is closed.
    */
   watch(author: string, options: WatchOptions = {}): AsyncGenerator<Change> {
-    return watch(this.#connection, author, options);
+    const { signal, ...others } = options;
+    return this.#untilClosed(signal, (ledger) => watch(ledger.#connection, author, others));
   }
 
   /**
@@ -472,21 +527,23 @@ export class Ledger {
    * docs/spec/formats.md lists the namespaces.
    */
   async value(namespace: string, key: string): Promise<Proof> {
-    const proof = await this.#value(namespace, key, this.#nodes.deadline());
-    // The record of a document never changes, so only its absence can become false.
-    const isRecordedDocument = namespace === "evidence" && proof.value !== null;
-    return isRecordedDocument ? proof : this.#recent.current(proof);
+    const proof = await this.#value(namespace, key, this.#nodes.deadline(), 0, this.#connection.local);
+    return isRecordedDocument(proof) ? proof : this.#recent.current(proof);
   }
 
-  /** The newest proof of a value, of any age. */
-  async #value(namespace: string, key: string, until: number, minTreeSize = 0): Promise<Proof> {
+  /** The newest proof of a value, of any age. `local` matters only for registers and documents. */
+  async #value(namespace: string, key: string, until: number, minTreeSize = 0, local = true): Promise<Proof> {
     const digits = key.toLowerCase();
     if (!/^([0-9a-f]{2})*$/.test(digits)) throw new Usage("the key must be hex digits, two for each byte");
-    const path = sized(this.#connection, `/api/v1/map/${encodeURIComponent(namespace)}/${digits}`);
+    const canBeLinearizable = [REGISTERS, DOCUMENTS].includes(namespace);
+    const fields = await consistency(this.#connection, canBeLinearizable && local, until);
+    const path = withQuery(`/api/v1/map/${encodeURIComponent(namespace)}/${digits}`, fields);
     const isAsked = (facts: Facts) => facts["namespace"] === namespace && facts["key"] === digits;
     const judge: Judge<Proof> = async (answer, more) => {
       const proof = await this.#proves("receipt", isAsked)(answer, more);
       if (proof.treeSize < minTreeSize) throw behind();
+      if (!canBeLinearizable || isRecordedDocument(proof)) return proof;
+      if (!satisfiesRead(this.#known, local, this.#known.editionOf(proof.file))) throw behind();
       return proof;
     };
     try {
@@ -585,11 +642,17 @@ export class Ledger {
   /**
    * Like `entries`, but then waits for new entries. Throws `Unknown` if no node responds in time, or if no node has a
    * recent certificate. To resume later, store the `leaf_index` of the last entry, and start at the next leaf.
+   *
+   * The iteration ends when `signal` is aborted, when `return` is called, or when the session is closed.
    */
-  async *follow(startLeaf = 0, pauseMs = 1_000): AsyncGenerator<Recorded> {
+  follow(startLeaf = 0, pauseMs = 1_000, { signal }: { signal?: AbortSignal } = {}): AsyncGenerator<Recorded> {
+    return this.#untilClosed(signal, (ledger) => ledger.#follow(startLeaf, pauseMs));
+  }
+
+  async *#follow(startLeaf: number, pauseMs: number): AsyncGenerator<Recorded> {
     const reader = new PageReader();
     try {
-      for (let start = index("the leaf index", startLeaf); ; await sleep(pauseMs)) {
+      for (let start = index("the leaf index", startLeaf); ; await this.#nodes.lifetime.sleep(pauseMs)) {
         for await (const entry of this.#entries(reader, start)) {
           start = entry.leaf_index + 1;
           yield entry;

@@ -3,9 +3,11 @@
 
 import { clearTextAdvice, isPrivateUrl, nodeUrl } from "./address.js";
 import { CairnError, InvalidProof, NotFound, Outdated, Refused, Unknown, Usage } from "./errors.js";
+import { type Received, send } from "./http.js";
+import type { Lifetime } from "./lifetime.js";
 import { isTemporary } from "./program.js";
 
-/** After this time without an answer, the next node is asked. */
+/** After this time without an answer, the next node is asked, or the only node on a new connection. */
 const ANSWER_MS = 10_000;
 /** How long nodes are waited for where one has answered. */
 const ASIDE_MS = 3_000;
@@ -17,8 +19,8 @@ export const WRONG_ANSWER = "WRONG_ANSWER";
 const ANY_AGE = { "cairn-max-age": "any" };
 const FIRST_PAUSE_MS = 50;
 const LAST_PAUSE_MS = 1_000;
-/** The longest time of a timer. */
-const LONGEST_MS = 2 ** 31 - 1;
+/** The reason with which a replica refuses what only members serve. */
+const MEMBERS_ONLY = "MEMBERS_ONLY";
 
 export type Question = {
   /** Such as `/api/v1/entries/17`. */
@@ -46,28 +48,43 @@ export class Nodes {
   readonly #nodes: string[];
   readonly #replicas: Set<string>;
   /** By URL: what to add to the error of a failed connection. */
-  readonly #advice: Map<string, string>;
+  #advice: Map<string, string>;
   /** The nodes that have answered as members, and have not failed since. */
-  readonly #members = new Set<string>();
+  #members = new Set<string>();
   /** The addresses at which a replica has answered. A load balancer may lead to a member next time, and then back. */
-  readonly #shownReplicas = new Set<string>();
+  #shownReplicas = new Set<string>();
   /** When each node last ran into a timeout. */
-  readonly #silentAt = new Map<string, number>();
+  #silentAt = new Map<string, number>();
   /** The nodes that a warning has named. */
-  readonly #named = new Set<string>();
+  #named = new Set<string>();
   readonly #timeoutMs: number;
   #at = 0;
 
-  /** `timeoutMs` limits each call, with all its retries. `replicas` are asked first. */
-  constructor(nodes: string[], timeoutMs: number, replicas: string[] = []) {
-    if (!(timeoutMs > 0 && timeoutMs <= LONGEST_MS)) {
-      throw new Usage(`timeoutMs must be a number of milliseconds, from 1 to ${LONGEST_MS}`);
-    }
+  /** `timeoutMs` limits each call, with all its retries. `replicas` are asked first. All calls fail when `lifetime` closes. */
+  constructor(
+    nodes: string[],
+    timeoutMs: number,
+    replicas: string[],
+    readonly lifetime: Lifetime,
+  ) {
+    if (!(typeof timeoutMs === "number" && timeoutMs > 0)) throw new Usage("timeoutMs must be a positive number of milliseconds, or Infinity");
     this.#replicas = new Set(replicas.map(nodeUrl));
     this.#nodes = [...new Set([...this.#replicas, ...nodes.map(nodeUrl)])];
     this.#advice = new Map([...replicas, ...nodes].map((address) => [nodeUrl(address), clearTextAdvice(address)]));
     if (this.#nodes.length === 0) throw new Usage("no node is specified");
     this.#timeoutMs = timeoutMs;
+  }
+
+  /** The same nodes, for calls that end with another lifetime. What is learned about a node is shared. */
+  within(lifetime: Lifetime): Nodes {
+    const nodes = new Nodes(this.#nodes, this.#timeoutMs, [...this.#replicas], lifetime);
+    nodes.#advice = this.#advice;
+    nodes.#members = this.#members;
+    nodes.#shownReplicas = this.#shownReplicas;
+    nodes.#silentAt = this.#silentAt;
+    nodes.#named = this.#named;
+    nodes.#at = this.#at;
+    return nodes;
   }
 
   /** The node that is asked at present. */
@@ -111,6 +128,9 @@ export class Nodes {
     /** The nodes that may still answer: they have the entry, or have said why they cannot answer now. */
     const busy = new Set<string>();
     const suspects = new Map<string, string>();
+    const replicas = new Set<string>();
+    /** How often each node was silent. It may only be slow, so each silence doubles its time. */
+    const silences = new Map<string, number>();
     let worst: CairnError | undefined;
     let cause = "";
     let pause = FIRST_PAUSE_MS;
@@ -119,11 +139,15 @@ export class Nodes {
       this.#at = at;
       const { node } = this;
       try {
-        const value = await this.#judged(node, question, judge, until);
+        const value = await this.#judged(node, question, judge, until, 2 ** (silences.get(node) ?? 0));
         suspects.delete(node);
         for (const [suspect, why] of suspects) this.warn(suspect, why);
         return { node, value };
       } catch (error) {
+        this.lifetime.checkOpen();
+        if (error instanceof Silence) silences.set(node, (silences.get(node) ?? 0) + 1);
+        if (error instanceof Unknown && error.reason === MEMBERS_ONLY) replicas.add(node);
+        else replicas.delete(node);
         // Waiting for a quota that is renewed after the timeout is in vain.
         const isFinal = error instanceof Refused || (error instanceof Unknown && (error.retryAtMs ?? 0) > until);
         const isRefusal = error instanceof NotFound ? !question.mayBeAbsent : isFinal;
@@ -139,13 +163,14 @@ export class Nodes {
         else if (error.cause !== Unknown.usualCause) {
           // What a node says about itself explains more than another one's silence.
           cause = error.cause;
-          if (![WRONG_ANSWER, "MEMBERS_ONLY"].includes(cause)) busy.add(node);
+          if (![WRONG_ANSWER, MEMBERS_ONLY].includes(cause)) busy.add(node);
         }
         // The cause of a refusal may have passed since.
         if (error instanceof InvalidProof || error instanceof NotFound || error.cause === WRONG_ANSWER) suspects.set(node, error.message);
         failed.set(node, error.message);
         this.#members.delete(node);
       }
+      if (replicas.size === this.#nodes.length) throw onlyReplicas(failed);
       const [refusal] = refusals.values();
       if (refusal && failed.size === this.#nodes.length && busy.size === 0) throw refusal;
       if (worst && unproven.size === this.#nodes.length) throw worst;
@@ -153,7 +178,7 @@ export class Nodes {
         const all = [...failed].map(([node, why]) => `${node}: ${why}`).join("; ");
         throw worst ?? new Unknown(`no result within ${this.#timeoutMs / 1000} s; ${all}`, "", cause);
       }
-      await sleep(pause * (0.5 + Math.random() / 2));
+      await this.lifetime.sleep(pause * (0.5 + Math.random() / 2));
       pause = Math.min(pause * 2, LAST_PAUSE_MS);
     }
   }
@@ -171,7 +196,7 @@ export class Nodes {
   }
 
   /** The accepted answers of the nodes, each asked once. It stops waiting when an answer `isEnough`. */
-  askAll<T>(
+  async askAll<T>(
     question: Question,
     judge: Judge<T>,
     until: number,
@@ -180,7 +205,7 @@ export class Nodes {
   ): Promise<Answer<T>[]> {
     const soon = Math.min((Date.now() + until) / 2, Date.now() + ASIDE_MS);
     const answers: Answer<T>[] = [];
-    return new Promise((resolve) => {
+    const accepted = await new Promise<Answer<T>[]>((resolve) => {
       const asked = nodes.map(async (node) => {
         const value = await this.#judged(node, question, judge, soon);
         answers.push({ node, value });
@@ -188,10 +213,12 @@ export class Nodes {
       });
       Promise.allSettled(asked).then(() => resolve(answers));
     });
+    this.lifetime.checkOpen();
+    return accepted;
   }
 
-  async #judged<T>(node: string, question: Question, judge: Judge<T>, until: number): Promise<T> {
-    const more = (question: Question) => this.#once(node, question, until);
+  async #judged<T>(node: string, question: Question, judge: Judge<T>, until: number, timeFactor = 1): Promise<T> {
+    const more = (question: Question) => this.#once(node, question, until, timeFactor);
     const answer = await more(question);
     try {
       return await judge(answer, more);
@@ -202,16 +229,16 @@ export class Nodes {
   }
 
   /** Throws `Unknown` for a replica, which would refuse an entry only after it has received it. */
-  async #requireMember(node: string, until: number): Promise<void> {
+  async #requireMember(node: string, until: number, timeFactor: number): Promise<void> {
     if (this.#replicas.has(node)) {
-      throw new Unknown("this node is configured as a replica, and gets no entries; also specify a member's node", "MEMBERS_ONLY");
+      throw new Unknown("this node is configured as a replica, and gets no entries; also specify a member's node", MEMBERS_ONLY);
     }
     if (this.#shownReplicas.has(node)) {
-      throw new Unknown("a read replica has responded at this address, so it gets no entries; also specify a member's node", "MEMBERS_ONLY");
+      throw new Unknown("a read replica has responded at this address, so it gets no entries; also specify a member's node", MEMBERS_ONLY);
     }
     if (this.#members.has(node)) return;
     try {
-      await this.#once(node, FOR_MEMBERS, until);
+      await this.#once(node, FOR_MEMBERS, until, timeFactor);
     } catch (error) {
       // A member that sheds reads still takes entries. A replica looks at the method before its load.
       if (!(error instanceof Unknown && error.reason === "OVERLOADED")) throw error;
@@ -219,47 +246,53 @@ export class Nodes {
     this.#members.add(node);
   }
 
-  async #once(node: string, { path, body, waitsMs = 0, isPrivate }: Question, until: number): Promise<string> {
+  async #once(node: string, { path, body, waitsMs = 0, isPrivate }: Question, until: number, timeFactor: number): Promise<string> {
     if (isPrivate && !isPrivateUrl(node)) {
       throw new Usage(`restricted values are read only over TLS, or on the node's own machine, and ${node} is neither; specify a node with https://`);
     }
-    if (body !== undefined) await this.#requireMember(node, until);
-    // Each node gets its share of the time, so that the last one is asked, too.
-    const share = this.#timeoutMs / this.#nodes.length;
-    const most = this.#nodes.length > 1 ? Math.min(share, waitsMs + ANSWER_MS) : share;
+    if (body !== undefined) await this.#requireMember(node, until, timeFactor);
+    // Each node gets its share of the time, so that the last one is asked, too. A single node leaves time for a new connection.
+    const share = this.#timeoutMs / Math.max(2, this.#nodes.length);
+    const most = Math.min(share, waitsMs + ANSWER_MS) * timeFactor;
     const patience = Math.ceil(Math.max(1, Math.min(most, until - Date.now())));
-    // Chromium has AbortSignal.timeout only from version 103 on.
-    const abort = new AbortController();
-    const timer = setTimeout(() => abort.abort(), patience);
-    const { signal } = abort;
     // The answer has to arrive before the patience ends.
     const waits = Math.ceil(Math.min(waitsMs, patience / 2));
     const headers = waits ? { ...ANY_AGE, "grpc-timeout": `${waits}m` } : ANY_AGE;
-    let answer: Response;
-    let text: string;
+    let received: Received | undefined;
     try {
-      answer = await fetch(node + path, { method: body === undefined ? "GET" : "POST", body, headers, signal });
-      text = await answer.text();
+      received = await send({ node, path, body, headers }, patience, this.lifetime);
     } catch (error) {
-      if (signal.aborted) {
-        this.#silentAt.set(node, Date.now());
-        throw new Unknown("no response in time");
-      }
+      this.lifetime.checkOpen();
       const cause = error instanceof Error ? (error.cause ?? error) : error;
       const message = cause instanceof Error ? cause.message.trim() : String(cause);
       throw new Unknown(message + (this.#advice.get(node) ?? ""));
-    } finally {
-      clearTimeout(timer);
     }
-    if (answer.ok) return text;
-    const error = failure(answer, text);
-    if (error.reason === "MEMBERS_ONLY") this.#shownReplicas.add(node);
+    if (!received) {
+      this.#silentAt.set(node, Date.now());
+      throw new Silence("no response in time");
+    }
+    if (received.response.ok) return received.text;
+    const error = failure(received.response, received.text);
+    if (error.reason === MEMBERS_ONLY) this.#shownReplicas.add(node);
     throw error;
   }
 }
 
 export function sleep(ms: number): Promise<void> {
   return new Promise((resume) => setTimeout(resume, Math.max(0, ms)));
+}
+
+/** A node has not responded in time. */
+class Silence extends Unknown {
+  override name = "Unknown";
+}
+
+/** The final error for a call that only members serve, if each address is that of a replica. */
+function onlyReplicas(failed: Map<string, string>): CairnError {
+  const message =
+    "only read replicas are specified, and replicas do not serve registers, entries or the absence of a document; " +
+    `also specify a member's node (${[...failed].map(([node, why]) => `${node}: ${why}`).join("; ")})`;
+  return new CairnError(message, "", MEMBERS_ONLY);
 }
 
 /** The error for an answer that this package cannot verify. */
@@ -283,6 +316,8 @@ function failure({ status, headers }: Response, text: string): CairnError {
     if (status === 429 || status >= 500) return new Unknown(`HTTP ${status}`);
     return new InvalidProof(`HTTP ${status}, which is not a node's response: is the address right?`);
   }
+  // Whatever the code, a member may serve the call.
+  if (reason === MEMBERS_ONLY) return new Unknown(told, reason);
   // The JSON of a proxy may have other types.
   if (isTemporary(String(code), String(reason), headers.has("retry-after"))) {
     const unknown = new Unknown(told, reason);

@@ -45,8 +45,8 @@ export class Recent<Checkpoint extends Dated> {
   /** The last answer with a newest certificate. */
   #last: Answer<Dated> | undefined;
   #searchFailedAt = 0;
-  #minTreeSize = 0;
-  #coveredAtMs = 0;
+  /** The size of a log that has the writes of this connection, and the time of the last write. */
+  #written = { treeSize: 0, atMs: 0 };
 
   /** `certified` verifies a node's newest checkpoint. */
   constructor(nodes: Nodes, certified: Judge<Checkpoint>, maxAgeMs: number) {
@@ -55,19 +55,26 @@ export class Recent<Checkpoint extends Dated> {
     this.#maxAgeMs = maxAgeMs;
   }
 
+  /** The same rules for the nodes of a watch, whose reads also cover the writes of this connection. */
+  within(nodes: Nodes): Recent<Checkpoint> {
+    const recent = new Recent(nodes, this.#certified, this.#maxAgeMs);
+    recent.#written = this.#written;
+    return recent;
+  }
+
   /**
    * The size of a log that has the recent writes of this connection. The age limit covers earlier writes, and a
    * disaster recovery may have dropped them.
    */
   get minTreeSize(): number {
-    const isRecent = Date.now() - this.#coveredAtMs <= 2 * Math.max(this.#maxAgeMs, OLD_MS);
-    return isRecent ? this.#minTreeSize : 0;
+    const isRecent = Date.now() - this.#written.atMs <= 2 * Math.max(this.#maxAgeMs, OLD_MS);
+    return isRecent ? this.#written.treeSize : 0;
   }
 
   /** Makes later reads cover the certified entry at this leaf. */
   cover(leafIndex: number): void {
-    this.#minTreeSize = Math.max(this.minTreeSize, leafIndex + 1);
-    this.#coveredAtMs = Date.now();
+    this.#written.treeSize = Math.max(this.minTreeSize, leafIndex + 1);
+    this.#written.atMs = Date.now();
   }
 
   /** Returns a response that is recent enough to say what holds now, or throws `Unknown`. `what` says what is then unknown. */
@@ -124,7 +131,7 @@ export class Recent<Checkpoint extends Dated> {
       const value = await judge(answer, more);
       if (key(value) === key(first.value)) return value;
       // An honest node that is behind would outvote one that is not.
-      await new Promise((resume) => setTimeout(resume, CATCH_UP_MS));
+      await this.#nodes.lifetime.sleep(CATCH_UP_MS);
       if (!isRenewed(await this.#certified(await more(CHECKPOINT), more))) throw new Unknown("it is behind");
       return judge(await more(question), more);
     };

@@ -1,11 +1,12 @@
 // Follows an author's register. The WebAssembly part says what to fetch next, and turns the responses into changes.
 
-import { authorOf, authorRecord, type Connection, proveAll, searchIndexes } from "./connection.js";
+import { authorOf, authorRecord, type Connection, proveAll } from "./connection.js";
 import type { Fields, Key } from "./entry.js";
 import { CairnError, checked, InvalidProof, Unknown, Usage } from "./errors.js";
 import { id, wellFormed } from "./given.js";
+import { Indexes, type IndexOptions } from "./indexes.js";
 import { certified, entriesAt, page } from "./log.js";
-import { type Judge, sleep } from "./nodes.js";
+import type { Judge } from "./nodes.js";
 import { ownBodies, type Reading } from "./own.js";
 import { Watcher } from "./program.js";
 import { withBytes } from "./proof.js";
@@ -14,7 +15,7 @@ import { behind, CHECKPOINT } from "./recent.js";
 /** The least time between two rounds. Members certify no more often under load. */
 const POLL_MS = 250;
 
-export type WatchOptions = Reading & {
+export type WatchOptions = Reading & IndexOptions & {
   /**
    * Delivers only the names that start with this prefix. Withheld and erased versions do not reveal a name, so the watch
    * always delivers them.
@@ -22,6 +23,8 @@ export type WatchOptions = Reading & {
   prefix?: string;
   /** Resumes after the change with this cursor. By default, the watch starts at the author's first write. */
   cursor?: string | null;
+  /** Ends the watch when the signal is aborted. */
+  signal?: AbortSignal;
 };
 
 /** A version that was written or erased. The name hash and the leaf index together identify the version. */
@@ -71,15 +74,16 @@ export type Change = {
 type Step = { change?: Fields; searches?: Fields[]; leaves?: number[]; keys?: [string, string][]; ownValues?: [number, number][] };
 
 /** @internal */
-export async function* watch(connection: Connection, given: string, options: WatchOptions): AsyncGenerator<Change> {
-  const { prefix = "", cursor, ownKey, allowRevoked, ...others } = options;
+export async function* watch(connection: Connection, given: string, options: Omit<WatchOptions, "signal">): AsyncGenerator<Change> {
+  const { prefix = "", cursor, ownKey, allowRevoked, withoutIndex, trustOneIndex, ...others } = options;
   const [unknown] = Object.keys(others);
-  if (unknown !== undefined) throw new Usage(`${unknown} is unknown: the options are prefix, cursor, ownKey and allowRevoked`);
+  if (unknown !== undefined) throw new Usage(`${unknown} is unknown: the options are prefix, cursor, ownKey, allowRevoked, withoutIndex, trustOneIndex and signal`);
+  const indexes = new Indexes(connection.nodes, { withoutIndex, trustOneIndex });
   const author = await authorOf(connection, id("the author's id", given));
   const record = await authorRecord(connection, author, allowRevoked);
   const resumed = cursor === undefined || cursor === null ? undefined : wellFormed("the cursor", cursor);
   const watcher = checked(Usage, () => new Watcher(connection.known, author, record.file, wellFormed("the prefix", prefix), resumed, Boolean(ownKey)));
-  const transport = new Transport(connection, watcher, ownKey);
+  const transport = new Transport(connection, indexes, watcher, ownKey);
   try {
     for (;;) {
       const change = await transport.next();
@@ -100,6 +104,7 @@ class Transport {
 
   constructor(
     private readonly connection: Connection,
+    private readonly indexes: Indexes,
     private readonly watcher: Watcher,
     private readonly ownKey: Key | undefined,
   ) {}
@@ -149,7 +154,7 @@ class Transport {
 
   async #beginRound(): Promise<void> {
     const { known, nodes, recent } = this.connection;
-    await sleep(Math.min(POLL_MS, this.#nextRoundAt - Date.now()));
+    await nodes.lifetime.sleep(Math.min(POLL_MS, this.#nextRoundAt - Date.now()));
     const judge = certified(known);
     const until = nodes.deadline();
     for (;;) {
@@ -163,7 +168,7 @@ class Transport {
       } catch (error) {
         if (!(error instanceof Unknown) || Date.now() >= until) throw error;
         nodes.moveOn();
-        await sleep(POLL_MS);
+        await nodes.lifetime.sleep(POLL_MS);
         continue;
       }
       this.#treeSize = treeSize;
@@ -173,18 +178,21 @@ class Transport {
   }
 
   async #search(searches: Fields[]): Promise<void> {
-    const { connection, watcher } = this;
+    const { connection, indexes, watcher } = this;
     const { known, nodes } = connection;
+    const required = watcher.requiredIndexes(known, indexes.trustOneIndex);
     const search = (request: Fields, at: number) =>
-      searchIndexes(nodes, { path: "/api/v1/leaves", body: JSON.stringify(request) }, (response) => watcher.institution(known, at, response));
+      indexes.search({ path: "/api/v1/leaves", body: JSON.stringify(request) }, required, (response) => watcher.institution(known, at, response));
     const found = await Promise.all(searches.map(search));
-    if (found.every((responses) => responses.size > 0)) {
+    if (found.every((responses) => responses !== undefined)) {
       const leaves = found.flatMap((responses) => [...responses.values()].map((response) => response["leaf_indexes"]));
       const institutions = found.map((responses) => [...responses.keys()]);
       checked(InvalidProof, () => watcher.addLeaves(JSON.stringify(leaves), JSON.stringify(institutions)));
       return;
     }
-    const entries = await page(nodes, known, searches[0]?.["start_leaf"], true);
+    const startLeaf = searches[0]?.["start_leaf"];
+    indexes.checkUnread(startLeaf, this.#treeSize);
+    const entries = await page(nodes, known, startLeaf, true);
     if (entries) checked(InvalidProof, () => watcher.addEntries(entries));
   }
 

@@ -67,6 +67,12 @@ impl LatestValues {
         self.checkpoint.header().height as f64
     }
 
+    /// The edition of the certified block.
+    #[wasm_bindgen(getter)]
+    pub fn edition(&self) -> u32 {
+        self.checkpoint.header().rules_version
+    }
+
     /// Until when nothing newer was known.
     #[wasm_bindgen(getter, js_name = latestAsOfMs)]
     pub fn latest_as_of_ms(&self) -> f64 {

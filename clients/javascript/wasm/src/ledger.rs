@@ -5,7 +5,8 @@ use std::sync::Arc;
 use cairn_json::{lottery_rules, newer, read, words};
 use cairn_ledger::chain::{Chain, NEWEST_RULES};
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::edition::TRANSACTIONS;
+use cairn_ledger::data::header;
+use cairn_ledger::edition::{LINEARIZABLE_READS, TRANSACTIONS};
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::engine::kinds::chosen_visibility;
 use cairn_ledger::entry::{self, Draft, again, draft_lifetime};
@@ -80,6 +81,37 @@ impl Known {
     pub fn has_transactions(&self) -> bool {
         self.edition
             .is_some_and(|edition| TRANSACTIONS.is_in(edition))
+    }
+
+    /// Whether the ledger is known to have linearizable reads. Then all of its nodes know the field `local`.
+    #[wasm_bindgen(getter, js_name = hasLinearizableReads)]
+    pub fn has_linearizable_reads(&self) -> bool {
+        self.edition
+            .is_some_and(|edition| LINEARIZABLE_READS.is_in(edition))
+    }
+
+    /// Notes the edition of a verified response. Returns whether that edition predates linearizable reads, although the
+    /// ledger is known to have them. The node has then not confirmed the read.
+    #[wasm_bindgen(js_name = noteEdition)]
+    pub fn note_edition(&mut self, edition: u32) -> bool {
+        self.edition = self.edition.max(Some(edition));
+        self.has_linearizable_reads() && !LINEARIZABLE_READS.is_in(edition)
+    }
+
+    /// The edition in a verified proof file of a name or of a value of the map.
+    #[wasm_bindgen(js_name = editionOf)]
+    pub fn edition_of(&self, file: &str) -> Result<u32, JsError> {
+        let chain_id = &self.pinned.chain().id;
+        let file = verify::open_file(chain_id, file.as_bytes())?;
+        let checkpoint = match file.kv {
+            Some(proof) => proof
+                .pages
+                .into_iter()
+                .next()
+                .and_then(|page| page.checkpoint),
+            None => file.map_receipt.and_then(|receipt| receipt.checkpoint),
+        };
+        Ok(header::read(chain_id, &checkpoint.unwrap_or_default().header)?.rules_version)
     }
 
     /// Verifies and adds the membership changes in a node's answer. Returns whether any was new.

@@ -8,6 +8,7 @@
 //! - `kv`: reads of one name. `latest`: the latest versions of many names. `listing`: all values of one author.
 //! - `put`: one call that puts values. `confusable`: finds new names that look like existing names.
 //! - `log`: pages of entries. `watch`: the changes of one author's register.
+//! - `indexes`: how many indexes a listing or a watch needs.
 //! - `offline`: hashes, signed entries as files, and proofs.
 //! - `passes`: creates passes, and verifies them as a gate does.
 //! - `trust`: the next trust file of a gate.
@@ -15,6 +16,7 @@
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
 mod confusable;
+mod indexes;
 mod kv;
 mod latest;
 mod ledger;

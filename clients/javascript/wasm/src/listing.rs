@@ -14,7 +14,7 @@ use wasm_bindgen::prelude::*;
 use crate::latest::LatestValues;
 use crate::ledger::Known;
 use crate::log::LogPage;
-use crate::{Answer, id};
+use crate::{Answer, id, indexes};
 
 /// A listing that is being made.
 #[wasm_bindgen]
@@ -28,11 +28,11 @@ pub struct NextListing {
 
 #[wasm_bindgen]
 impl NextListing {
-    /// Begins with the response of `GetCheckpoint`, and the proof file of the record of the author with this id.
+    /// Begins with the checkpoint of the `first` read, and the proof file of the record of the author with this id.
     #[wasm_bindgen(constructor)]
     pub fn new(
         known: &Known,
-        checkpoint: &str,
+        first: &LatestValues,
         author: &str,
         record: &str,
         prefix: &str,
@@ -40,7 +40,7 @@ impl NextListing {
         let author = id("the author's id", author)?.to_bytes();
         let record = known.author_record(record)?;
         let mut listing = Listing::new(author, record, prefix);
-        let checkpoint = known.certified(checkpoint)?;
+        let checkpoint = first.checkpoint.clone();
         listing.latest_as_of_ms = checkpoint.latest_as_of_ms();
         Ok(NextListing {
             listing,
@@ -53,6 +53,12 @@ impl NextListing {
     #[wasm_bindgen(getter, js_name = snapshotSize)]
     pub fn snapshot_size(&self) -> Option<f64> {
         Listing::snapshot_size(&self.checkpoint).map(|size| size as f64)
+    }
+
+    /// The number of institutions whose indexes have to respond.
+    #[wasm_bindgen(js_name = requiredIndexes)]
+    pub fn required_indexes(&self, known: &Known, trust_one_index: bool) -> Result<usize, JsError> {
+        indexes::required(known, Some(&self.checkpoint), trust_one_index)
     }
 
     /// The institution that has signed this response of `ListNames` from the leaf `start` on.

@@ -12,7 +12,7 @@ use wasm_bindgen::prelude::*;
 use crate::kv::read_bodies;
 use crate::ledger::Known;
 use crate::log::LogPage;
-use crate::{Answer, error_of, id};
+use crate::{Answer, error_of, id, indexes};
 
 /// The state of a watch.
 #[wasm_bindgen]
@@ -103,6 +103,12 @@ impl Watcher {
         let path = proof.message.proof.unwrap_or_default().path;
         let checkpoint = known.certified(checkpoint)?;
         self.follower.begin_round(checkpoint, &path).map_err(error)
+    }
+
+    /// The number of institutions whose indexes have to respond.
+    #[wasm_bindgen(js_name = requiredIndexes)]
+    pub fn required_indexes(&self, known: &Known, trust_one_index: bool) -> Result<usize, JsError> {
+        indexes::required(known, self.follower.checkpoint(), trust_one_index)
     }
 
     /// The institution that has signed this response to the first or the second search.

@@ -1,0 +1,67 @@
+// Searches the members' indexes for a listing or a watch. The WebAssembly part decides how many indexes have to respond.
+
+import type { Fields } from "./entry.js";
+import { CairnError, checked, InvalidProof } from "./errors.js";
+import { flag } from "./given.js";
+import type { Judge, Nodes, Question } from "./nodes.js";
+import { checkUnread } from "./program.js";
+
+/** How often the indexes are asked, and the pause between. A node may get a certificate a moment after another one. */
+const ATTEMPTS = 3;
+const PAUSE_MS = 100;
+/** One institution cannot hide anything from the united responses of two. */
+const ENOUGH = 2;
+
+/**
+ * By default, a listing or a watch needs the indexes of two institutions, and reads the log without them. If much of the log
+ * is unread, the call throws a `CairnError` with the cause "TOO_FEW_INDEXES" instead.
+ */
+export type IndexOptions = {
+  /** Reads the whole log instead of the indexes, however long the log is. That proves that nothing is missing. */
+  withoutIndex?: boolean;
+  /** Accepts the index of a single institution. That institution can then omit a name or a change unnoticed. */
+  trustOneIndex?: boolean;
+};
+
+/** @internal */
+export class Indexes {
+  readonly #nodes: Nodes;
+  readonly #withoutIndex: boolean;
+  readonly trustOneIndex: boolean;
+
+  constructor(nodes: Nodes, { withoutIndex, trustOneIndex }: IndexOptions) {
+    this.#nodes = nodes;
+    this.#withoutIndex = flag("withoutIndex", withoutIndex);
+    this.trustOneIndex = flag("trustOneIndex", trustOneIndex);
+  }
+
+  /**
+   * The responses by institution, or undefined if fewer than `required` respond. `signer` verifies a response, and returns its
+   * institution.
+   */
+  async search(question: Question, required: number, signer: (response: string) => string): Promise<Map<string, Fields> | undefined> {
+    const nodes = this.#nodes;
+    if (this.#withoutIndex || nodes.memberCount < required) return undefined;
+    const responses = new Map<string, Fields>();
+    let isOver = false;
+    const judge: Judge<void> = (response) => {
+      // By now, the signer may expect the response to another request.
+      if (isOver || responses.size === ENOUGH) return;
+      responses.set(checked(InvalidProof, () => signer(response)), JSON.parse(response));
+    };
+    for (let attempt = 0; attempt < ATTEMPTS && responses.size < required; attempt++) {
+      if (attempt > 0) await nodes.lifetime.sleep(PAUSE_MS);
+      await nodes.askAll(question, judge, nodes.deadline(), () => responses.size === ENOUGH, [nodes.node, ...nodes.others(nodes.node)]);
+    }
+    isOver = true;
+    return responses.size < required ? undefined : responses;
+  }
+
+  /** Throws if this part of the log is too long to read in place of the indexes. */
+  checkUnread(startLeaf: number, treeSize: number): void {
+    if (this.#withoutIndex) return;
+    const [cause, message] = checkUnread(startLeaf, treeSize);
+    if (cause === undefined) return;
+    throw new CairnError(`${message}: connect to nodes of two institutions, or pass { withoutIndex: true } or { trustOneIndex: true }`, "", cause);
+  }
+}
