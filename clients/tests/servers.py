@@ -35,11 +35,17 @@ class Proxy:
     def __init__(self, node: str, answer: Answer = bytes) -> None:
         #: What clients have sent, by connection.
         self.received: list[bytearray] = []
+        #: How many of the first connections are forgotten.
+        self._forgotten = 0
         self._node = node
         self._answer = answer
         self._listener = socket.create_server(("127.0.0.1", 0))
         self.address = f"127.0.0.1:{self._listener.getsockname()[1]}"
         threading.Thread(target=self._serve, daemon=True).start()
+
+    def forget(self) -> None:
+        """Drops all bytes of the present connections without closing them, as a firewall does. New connections work."""
+        self._forgotten = len(self.received)
 
     def close(self) -> None:
         # This wakes the thread that accepts connections.
@@ -57,13 +63,16 @@ class Proxy:
         with client, contextlib.suppress(OSError), socket.create_connection((host, int(port))) as node:
             self.received.append(received := bytearray())
 
+            def is_forgotten() -> bool:
+                return any(other is received for other in self.received[: self._forgotten])
+
             def note(sent: bytes) -> bytes:
                 received.extend(sent)
-                return sent
+                return b"" if is_forgotten() else sent
 
             requests = threading.Thread(target=_pass_on, args=(client, node, note), daemon=True)
             requests.start()
-            _pass_on(node, client, self._answer)
+            _pass_on(node, client, lambda sent: b"" if is_forgotten() else self._answer(sent))
             requests.join()
 
 

@@ -195,7 +195,7 @@ class Package(LedgerTest):
         self.settle()
         alone = cairn.connect(self.nodes[:1], self.chain_id)
         own = alone.list_values(office, own_key=key)
-        self.assertEqual((own.values["shop/3"].text, own.withheld, own.rests_on), ("suspected", 0, "one-index"))
+        self.assertEqual((own.values["shop/3"].text, own.withheld, own.rests_on), ("suspected", 0, "log"))
         self.assertEqual(alone.history(office, "shop/3", own_key=key).text, "suspected")
         self.assertIn(f"the author {office}: its own entries", next(self.data.glob("local/nodes/1/**/reads.log")).read_text())
         with self.assertRaisesRegex(cairn.Refused, "SENDER_NOT_INVOLVED"):

@@ -12,31 +12,52 @@ use cairn_ledger::entry::Signer;
 use cairn_ledger::verify::VerifiedValue;
 use pyo3::prelude::*;
 
-use crate::key::Key;
+use crate::closer::Closer;
+use crate::kv::Search;
 use crate::offline::id;
-use crate::runtime::{UNLIMITED, wait};
+use crate::runtime::UNLIMITED;
 
 /// The changes of one author's register.
 #[pyclass(module = "cairn._cairn")]
-pub struct Watch(Mutex<kv::Watch>);
+pub struct Watch {
+    watch: Arc<Mutex<kv::Watch>>,
+    closer: Closer,
+    /// The process that opened it.
+    process: u32,
+}
+
+/// A forked process does not close what it inherited: that could wait for threads that it does not have.
+impl Drop for Watch {
+    fn drop(&mut self) {
+        if self.process != std::process::id() {
+            std::mem::forget(self.watch.clone());
+        }
+    }
+}
 
 impl Watch {
     pub fn open(
         py: Python<'_>,
         session: &Session,
-        author: &str,
-        (prefix, cursor): (String, Option<String>),
-        own_key: Option<&Key>,
-        allow_revoked: bool,
+        search: Search,
+        cursor: Option<String>,
+        closer: Closer,
     ) -> PyResult<Watch> {
-        let author = id(py, "the author's id", author)?;
+        let author = id(py, "the author's id", &search.author)?;
+        let own_key = search.own_key.map(|key| key.get().0.clone());
         let mut options = WatchOptions::default();
-        options.prefix = prefix;
+        options.prefix = search.prefix;
         options.cursor = cursor;
-        options.own_key = own_key.map(|key| Arc::new(key.0.clone()) as Arc<dyn Signer>);
-        options.allow_revoked = allow_revoked;
-        let watch = wait(py, session.timeout(), kv::watch(session, &author, options))?;
-        Ok(Watch(Mutex::new(watch)))
+        options.own_key = own_key.map(|key| Arc::new(key) as Arc<dyn Signer>);
+        options.allow_revoked = search.allow_revoked;
+        options.without_index = search.without_index;
+        options.trust_one_index = search.trust_one_index;
+        let watch = closer.wait(py, session.timeout(), kv::watch(session, &author, options))?;
+        Ok(Watch {
+            watch: Arc::new(Mutex::new(watch)),
+            closer,
+            process: std::process::id(),
+        })
     }
 }
 
@@ -44,22 +65,27 @@ impl Watch {
 impl Watch {
     /// Waits for the next change, and returns it as JSON.
     fn next_change(&mut self, py: Python<'_>) -> PyResult<String> {
-        let watch = self.0.get_mut().unwrap_or_else(PoisonError::into_inner);
-        let change = wait(py, UNLIMITED, watch.next())?;
+        let mut watch = self.watch.lock().unwrap_or_else(PoisonError::into_inner);
+        let change = self.closer.wait(py, UNLIMITED, watch.next())?;
         Ok(cairn_json::kv::change(&change).to_string())
     }
 }
 
 /// Remembers the author of each key while the log is read.
 #[pyclass(module = "cairn._cairn")]
-#[derive(Default)]
-pub struct PageReader(Mutex<LogReader>);
+pub struct PageReader {
+    reader: Mutex<LogReader>,
+    closer: Closer,
+}
 
 #[pymethods]
 impl PageReader {
     #[new]
-    fn new() -> PageReader {
-        PageReader::default()
+    fn new(closer: &Closer) -> PageReader {
+        PageReader {
+            reader: Mutex::default(),
+            closer: closer.clone(),
+        }
     }
 }
 
@@ -73,10 +99,11 @@ impl PageReader {
         size: u32,
         with_bodies: bool,
     ) -> PyResult<(Vec<String>, u64)> {
-        let reader = self.0.get_mut().unwrap_or_else(PoisonError::into_inner);
+        let PageReader { reader, closer } = self;
+        let reader = reader.get_mut().unwrap_or_else(PoisonError::into_inner);
         reader.next_page();
         let fetch = || complete_page(session, start_leaf, size, with_bodies);
-        let page = wait(py, session.timeout(), session.with_each_node(fetch))?;
+        let page = closer.wait(py, session.timeout(), session.with_each_node(fetch))?;
         let first = page.verified.first();
         let tree_size = first.map_or(0, |entry| entry.checkpoint.header().tree_size);
         loop {
@@ -87,7 +114,8 @@ impl PageReader {
                 }
                 Err(keys) => {
                     for key in &keys {
-                        reader.add(wait(py, session.timeout(), prove(session, key, tree_size))?);
+                        let proof = prove(session, key, tree_size);
+                        reader.add(closer.wait(py, session.timeout(), proof)?);
                     }
                 }
             }

@@ -148,18 +148,26 @@ pub fn prove(
     Ok((verify::write_file(&proven.file).to_vec(), facts))
 }
 
-pub fn list(
-    py: Python<'_>,
-    session: &Session,
-    author: &str,
-    prefix: &str,
-    own_key: Option<&Key>,
-    allow_revoked: bool,
-) -> PyResult<Listing> {
-    let (author, mut options) = (id(py, "the author's id", author)?, ListOptions::default());
-    options.prefix = prefix;
-    options.allow_revoked = allow_revoked;
-    options.own_key = own_key.map(|key| &key.0 as &dyn Signer);
+/// The arguments of a listing or a watch: the fields of `_Search` in `ledger.py`.
+#[derive(FromPyObject)]
+pub struct Search {
+    pub author: String,
+    pub prefix: String,
+    pub own_key: Option<Py<Key>>,
+    pub allow_revoked: bool,
+    pub without_index: bool,
+    pub trust_one_index: bool,
+}
+
+pub fn list(py: Python<'_>, session: &Session, search: &Search) -> PyResult<Listing> {
+    let author = id(py, "the author's id", &search.author)?;
+    let own_key = search.own_key.as_ref();
+    let mut options = ListOptions::default();
+    options.prefix = &search.prefix;
+    options.own_key = own_key.map(|key| &key.get().0 as &dyn Signer);
+    options.allow_revoked = search.allow_revoked;
+    options.without_index = search.without_index;
+    options.trust_one_index = search.trust_one_index;
     let listing = wait(
         py,
         UNLIMITED,

@@ -1,7 +1,6 @@
 //! A connection to the nodes of one ledger.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use cairn_client::failed_nodes::FailedNodes;
 use cairn_client::failure::Failure;
@@ -18,11 +17,25 @@ use cairn_proto::v1;
 use prost::Message as _;
 use pyo3::prelude::*;
 
+use crate::closer::Closer;
 use crate::follow::{PageReader, Watch};
 use crate::key::Key;
 use crate::kv;
 use crate::offline::{decoded, dictionary, id};
-use crate::runtime::{log_warning, pass_error, raised, usage, wait};
+use crate::runtime::{UNLIMITED, log_warning, pass_error, raised, seconds, usage, wait};
+
+/// The arguments of `connect`: the fields of `_Options` in `ledger.py`.
+#[derive(FromPyObject)]
+struct Options {
+    nodes: Vec<String>,
+    replicas: Vec<String>,
+    chain_id: String,
+    timeout: f64,
+    max_age: Option<f64>,
+    local: bool,
+    authority: Option<Vec<u8>>,
+    identity: Option<(Vec<u8>, Vec<u8>)>,
+}
 
 /// A connection to the nodes of one ledger.
 #[pyclass(frozen, module = "cairn._cairn")]
@@ -69,40 +82,34 @@ fn keys<'a>(approvers: &'a [PyRef<'_, Key>]) -> Vec<&'a dyn Signer> {
 
 #[pymethods]
 impl Session {
-    /// Connects to the first node that answers, and checks that it serves this ledger. `limits` are the timeout and
-    /// the maximum age, in seconds.
+    /// Connects to the first node that answers, and checks that it serves this ledger.
     #[staticmethod]
-    fn connect(
-        py: Python<'_>,
-        nodes: Vec<String>,
-        chain_id: &str,
-        limits: (f64, Option<f64>),
-        authority: Option<Vec<u8>>,
-        identity: Option<(Vec<u8>, Vec<u8>)>,
-        replicas: Vec<String>,
-    ) -> PyResult<Session> {
-        let (timeout, max_age) = limits;
-        let timeout = Duration::try_from_secs_f64(timeout);
-        let max_age = max_age.filter(|seconds| *seconds != f64::INFINITY);
-        let max_age = max_age.map(Duration::try_from_secs_f64).transpose();
+    fn connect(py: Python<'_>, options: Options, closer: &Closer) -> PyResult<Session> {
+        let max_age = options.max_age.map(|age| seconds(py, "max_age", age));
         let settings = Settings {
-            nodes,
+            nodes: options.nodes,
             tls: Tls {
-                authority,
-                identity,
+                authority: options.authority,
+                identity: options.identity,
             },
-            pin: id(py, "the chain id", chain_id)?,
-            timeout: timeout.map_err(|_| usage(py, "the timeout must be seconds"))?,
-            max_age: max_age.map_err(|_| usage(py, "max_age must be seconds, or None"))?,
+            pin: id(py, "the chain id", &options.chain_id)?,
+            timeout: seconds(py, "the timeout", options.timeout)?,
+            max_age: max_age.transpose()?.filter(|age| *age != UNLIMITED),
+            local: options.local,
             failed_nodes: FailedNodes::new(log_warning),
             show_waiting: None,
         };
-        let settings = settings.with_replicas(replicas);
-        let session = wait(py, settings.timeout, session::connect(&settings))?;
+        let settings = settings.with_replicas(options.replicas);
+        let session = closer.wait(py, settings.timeout, session::connect(&settings))?;
         Ok(Session {
             session: Arc::new(session),
             process: std::process::id(),
         })
+    }
+
+    /// Ends all calls, now and later.
+    fn close(&self) {
+        self.session.close();
     }
 
     #[getter]
@@ -251,16 +258,15 @@ impl Session {
         kv::draft(py, &self.session, values, kv::options(allowed), author)
     }
 
-    /// Opens a watch of an author's register. `scope` is the prefix and the cursor.
+    /// Opens a watch of an author's register.
     fn watch(
         &self,
         py: Python<'_>,
-        author: &str,
-        scope: (String, Option<String>),
-        own_key: Option<&Key>,
-        allow_revoked: bool,
+        search: kv::Search,
+        cursor: Option<String>,
+        closer: &Closer,
     ) -> PyResult<Watch> {
-        Watch::open(py, &self.session, author, scope, own_key, allow_revoked)
+        Watch::open(py, &self.session, search, cursor, closer.clone())
     }
 
     /// The verified proof of the latest version under a name, or of all.
@@ -285,15 +291,8 @@ impl Session {
     }
 
     /// An author's present values.
-    fn list_values(
-        &self,
-        py: Python<'_>,
-        author: &str,
-        prefix: &str,
-        own_key: Option<&Key>,
-        allow_revoked: bool,
-    ) -> PyResult<kv::Listing> {
-        kv::list(py, &self.session, author, prefix, own_key, allow_revoked)
+    fn list_values(&self, py: Python<'_>, search: kv::Search) -> PyResult<kv::Listing> {
+        kv::list(py, &self.session, &search)
     }
 
     /// The number of entries under the newest certificate.

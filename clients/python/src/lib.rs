@@ -4,11 +4,12 @@
 //! `clients/python/python/cairn`.
 //!
 //! - What Python calls: `ledger` (a session with nodes), `kv` (registers), `follow` (readers of the log and of a
-//!   register), `offline` (offline functions), `passes`, `key`.
+//!   register), `offline` (offline functions), `passes`, `key`, `closer` (ends a read that waits).
 //! - Below them: `runtime` runs asynchronous calls, and turns failures into exceptions.
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
+mod closer;
 mod follow;
 mod key;
 mod kv;
@@ -22,6 +23,8 @@ use pyo3::prelude::*;
 /// The module `cairn._cairn`.
 #[pymodule]
 mod _cairn {
+    #[pymodule_export]
+    use crate::closer::Closer;
     #[pymodule_export]
     use crate::follow::{PageReader, Watch};
     #[pymodule_export]

@@ -16,11 +16,11 @@ use tokio::runtime::{Builder, Runtime};
 /// The reason of a node that an entry lacks an approval.
 const APPROVAL_MISSING: &str = "APPROVAL_MISSING";
 const ALLOWANCE_SPENT: &str = "ALLOWANCE_SPENT";
-/// How often a waiting call looks for signals, such as Ctrl-C.
-const SIGNAL_POLL_INTERVAL: Duration = Duration::from_millis(100);
+/// How often a waiting call looks for signals, such as Ctrl-C, and for a close.
+pub const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The limit for work of unknown length. Each of its calls to a node has the timeout.
-pub const UNLIMITED: Duration = Duration::from_secs(86_400);
+pub const UNLIMITED: Duration = Duration::MAX;
 /// How much longer than its limit a call may take.
 const GRACE: Duration = Duration::from_millis(200);
 
@@ -56,16 +56,16 @@ pub fn wait<T: Send>(
 ) -> PyResult<T> {
     let runtime = runtime()?;
     // The failure of the last call says more, and comes at about the same time.
-    let end = Instant::now() + limit + GRACE;
+    let longest = limit.saturating_add(GRACE);
+    let began = Instant::now();
     let mut work = pin!(work);
     loop {
         let turn = py.detach(|| {
-            runtime
-                .block_on(async { tokio::time::timeout(SIGNAL_POLL_INTERVAL, work.as_mut()).await })
+            runtime.block_on(async { tokio::time::timeout(POLL_INTERVAL, work.as_mut()).await })
         });
         match turn {
             Ok(done) => return done.map_err(|failure| raised(py, &failure)),
-            Err(_) if Instant::now() > end => {
+            Err(_) if began.elapsed() > longest => {
                 let seconds = limit.as_secs_f32();
                 let message = format!("no result within {seconds} s; call again");
                 return Err(exception(py, "Unknown", &message, ""));
@@ -73,6 +73,14 @@ pub fn wait<T: Send>(
             Err(_) => py.check_signals()?,
         }
     }
+}
+
+/// The duration of so many seconds. Any number that is too large for a duration means no limit.
+pub fn seconds(py: Python<'_>, what: &str, seconds: f64) -> PyResult<Duration> {
+    if seconds.is_nan() || seconds < 0.0 {
+        return Err(usage(py, &format!("{what} must be seconds, 0 or more")));
+    }
+    Ok(Duration::try_from_secs_f64(seconds).unwrap_or(UNLIMITED))
 }
 
 /// Passes a warning to the logger `cairn`.
@@ -110,6 +118,14 @@ pub fn raised(py: Python<'_>, failure: &Failure) -> PyErr {
         Some(Cause::NeedsIntent(intent)) => {
             let argument = intent.option.replace('-', "_");
             format!("{failure}; if that is intended, pass {argument}=True")
+        }
+        Some(Cause::TooFewIndexes) => format!(
+            "{failure}: connect to nodes of two institutions, or pass without_index=True or trust_one_index=True"
+        ),
+        _ if failure.causes().contains(&Cause::NotLinearizable) => {
+            format!(
+                "{failure}; to accept a response that may lack the latest writes, connect with local=True"
+            )
         }
         _ => failure.to_string(),
     };

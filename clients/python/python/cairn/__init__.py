@@ -12,6 +12,7 @@ from .ledger import Entry, Ledger, Status, connect
 from .passes import Gate, Pass, Verdict, make_pass
 from .proof import Listing, NamedValue, Proof, Version, hash_document, verify
 from .register import Change, ChangedVersion, Write, Written
+from .watch import Watch
 
 # Code that protoc generates from the .proto files is the package cairn.v1, in another directory.
 __path__ = extend_path(__path__, __name__)
@@ -36,6 +37,7 @@ __all__ = [
     "Usage",
     "Verdict",
     "Version",
+    "Watch",
     "Write",
     "Written",
     "connect",

@@ -4,18 +4,21 @@ from __future__ import annotations
 
 import json
 import os
-import time
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, Literal
+from typing import TYPE_CHECKING, Any, Literal
 
 from . import _cairn
-from ._cairn import Key, PageReader, Session
+from ._cairn import Closer, Key, PageReader, Session
 from ._given import File, content_of, json_of, not_negative, value_of
 from .errors import Usage
 from .proof import Listing, NamedValue, Proof, listing_of
 from .register import Change, Write, Written, change_of
+from .watch import Watch
+
+if TYPE_CHECKING:
+    from typing_extensions import Self
 
 #: How many entries are read at once.
 PAGE = 500
@@ -115,34 +118,73 @@ class Entry:
         return f"<cairn.Entry {self.entry_id}>"
 
 
-class Ledger:
-    """A connection to the nodes of one ledger. Call `connect` to create one.
+@dataclass(frozen=True)
+class _Options:
+    """The arguments of `connect`, with which a forked process connects again."""
 
-    If a node does not respond or is behind, the library fails over to the next node, until the timeout expires. A
-    connection is thread-safe. After a fork, the child process can keep using the object, which reconnects automatically.
+    nodes: list[str]
+    replicas: list[str]
+    chain_id: str
+    timeout: float
+    max_age: float | None
+    local: bool
+    authority: bytes | None
+    identity: tuple[bytes, bytes] | None = field(repr=False)
+
+
+@dataclass(frozen=True)
+class _Search:
+    """The arguments of a listing or a watch."""
+
+    author: str
+    prefix: str
+    own_key: Key | None
+    allow_revoked: bool
+    without_index: bool
+    trust_one_index: bool
+
+
+class Ledger:
+    """A session with the nodes of one ledger. Call `connect` to create one. A `with` block closes the session at its end.
+
+    If a node does not respond or is behind, the library fails over to the next node, until the timeout expires. A session
+    is thread-safe. After a fork, the child process can keep using the session and its watches, which reconnect
+    automatically.
     """
 
-    def __init__(
-        self,
-        nodes: Sequence[str],
-        chain_id: str,
-        timeout: float,
-        authority: bytes | None,
-        identity: tuple[bytes, bytes] | None,
-        max_age: float | None,
-        replicas: Sequence[str] = (),
-    ) -> None:
-        self.chain_id = chain_id.strip()
-        self._settings = (list(nodes), self.chain_id, (timeout, max_age), authority, identity, list(replicas))
-        self._opened = (os.getpid(), Session.connect(*self._settings))
+    def __init__(self, options: _Options) -> None:
+        self.chain_id = options.chain_id
+        self._options = options
+        self._closer = Closer()
+        #: By process id, because connections do not survive a fork.
+        self._sessions = {os.getpid(): Session.connect(options, self._closer)}
 
     @property
     def _session(self) -> Session:
-        process, session = self._opened
-        if process != os.getpid():
-            session = Session.connect(*self._settings)
-            self._opened = (os.getpid(), session)
+        session = self._sessions.get(os.getpid())
+        if session is None:
+            session = self._sessions.setdefault(os.getpid(), Session.connect(self._options, self._closer))
+        if self._closer.is_closed:
+            # `close` may have run while this process was connecting.
+            session.close()
         return session
+
+    def close(self) -> None:
+        """Closes the session. Any thread or signal handler can call this.
+
+        The session's watches end, and its other calls raise a `CairnError` with the cause "SESSION_CLOSED". If a write has
+        sent its entry, its outcome is unknown. After a fork, the parent and the child each close only their own session.
+        """
+        self._closer.close()
+        session = self._sessions.get(os.getpid())
+        if session is not None:
+            session.close()
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_exception: object) -> None:
+        self.close()
 
     @property
     def name(self) -> str:
@@ -329,12 +371,25 @@ class Ledger:
         """Like `get`, but also returns all earlier versions, with a proof that no version is missing."""
         return self._named(author, name, True, own_key, allow_revoked)
 
-    def list_values(self, author: str, prefix: str = "", *, own_key: Key | None = None, allow_revoked: bool = False) -> Listing:
+    def list_values(
+        self,
+        author: str,
+        prefix: str = "",
+        *,
+        own_key: Key | None = None,
+        allow_revoked: bool = False,
+        without_index: bool = False,
+        trust_one_index: bool = False,
+    ) -> Listing:
         """Lists the latest values of the names that start with `prefix` in an author's register.
 
-        The listing's `rests_on` gives the evidence that no name is missing.
+        The listing's `rests_on` gives the evidence that no name is missing. By default, a listing needs the indexes of two
+        institutions, and reads the log without them. If much of the log is unread, the call raises a `CairnError` with the
+        cause "TOO_FEW_INDEXES" instead. `without_index=True` reads the whole log, however long it is.
+        `trust_one_index=True` accepts the index of a single institution, which can then omit a name unnoticed.
         """
-        return listing_of(self._session.list_values(author, prefix, own_key, allow_revoked))
+        search = _Search(author, prefix, own_key, allow_revoked, without_index, trust_one_index)
+        return listing_of(self._session.list_values(search))
 
     def watch(
         self,
@@ -344,17 +399,28 @@ class Ledger:
         cursor: str | None = None,
         own_key: Key | None = None,
         allow_revoked: bool = False,
-    ) -> Iterator[Change]:
-        """Yields each verified change of an author's register in log order, indefinitely. A transaction is one change.
+        without_index: bool = False,
+        trust_one_index: bool = False,
+    ) -> Watch[Change]:
+        """Yields each verified change of an author's register in log order, until it is closed. A transaction is one change.
 
         The watch starts at the author's first write, or after the change with the specified `cursor`. Withheld and erased
         versions do not reveal a name, so the watch delivers them regardless of `prefix`.
 
-        Raises `Unknown` if no node has a recent certificate. In that case, call `watch` again with the last cursor that you
-        stored.
+        `without_index` and `trust_one_index` work as in `list_values`.
+
+        Raises `Unknown` if no node has a recent certificate. In that case, read from the watch again, or call `watch` with
+        the last cursor that you stored.
         """
-        watch = self._session.watch(author, (prefix, cursor), own_key, allow_revoked)
-        return (change_of(json.loads(change)) for change in iter(watch.next_change, None))
+        search = _Search(author, prefix, own_key, allow_revoked, without_index, trust_one_index)
+        closer = self._closer.child()
+
+        def start(cursor: str | None) -> Iterator[tuple[Change, str]]:
+            watch = self._session.watch(search, cursor, closer)
+            changes = (change_of(json.loads(change)) for change in iter(watch.next_change, None))
+            return ((change, change.cursor) for change in changes)
+
+        return Watch(closer, start, cursor)
 
     def _named(self, author: str, name: str, is_history: bool, own_key: Key | None, allow_revoked: bool) -> NamedValue:
         proof = _proof(self._session.prove_name(author, name, is_history, own_key, allow_revoked))
@@ -415,7 +481,7 @@ class Ledger:
 
         If no node has a recent certificate, newer entries may exist, so the iterator raises `Unknown` after the last entry.
         """
-        return self._entries(PageReader(), start_leaf, bodies)
+        return self._entries(PageReader(self._closer), start_leaf, bodies)
 
     def _entries(self, reader: PageReader, start_leaf: int, bodies: bool) -> Iterator[dict[str, Any]]:
         start_leaf = not_negative("the leaf", start_leaf)
@@ -426,17 +492,24 @@ class Ledger:
                 return
             start_leaf = next_leaf
 
-    def follow(self, start_leaf: int = 0, *, bodies: bool = True, pause: float = 1.0) -> Iterator[dict[str, Any]]:
-        """Like `entries`, but then waits for new entries indefinitely, polling every `pause` seconds.
+    def follow(self, start_leaf: int = 0, *, bodies: bool = True, pause: float = 1.0) -> Watch[dict[str, Any]]:
+        """Like `entries`, but then waits for new entries until it is closed, polling every `pause` seconds.
 
         To resume later, store the `leaf_index` of the last entry, and start at the next leaf.
         """
-        reader = PageReader()
-        while True:
-            for entry in self._entries(reader, start_leaf, bodies):
-                start_leaf = entry["leaf_index"] + 1
-                yield entry
-            time.sleep(pause)
+        # As `watch` does, this fails if the session is closed already.
+        self._closer.sleep(0)
+        closer = self._closer.child()
+
+        def start(next_leaf: int) -> Iterator[tuple[dict[str, Any], int]]:
+            reader = PageReader(closer)
+            while True:
+                for entry in self._entries(reader, next_leaf, bodies):
+                    next_leaf = entry["leaf_index"] + 1
+                    yield entry, next_leaf
+                closer.sleep(pause)
+
+        return Watch(closer, start, start_leaf)
 
 
 def _setting(name: str, given: str | None, variable: str) -> str:
@@ -452,6 +525,7 @@ def connect(
     *,
     timeout: float = 60,
     max_age: float | None = 30,
+    local: bool = False,
     ca: File | None = None,
     certificate: tuple[File, File] | None = None,
     replicas: str | Sequence[str] | None = None,
@@ -466,11 +540,15 @@ def connect(
     `replicas` lists the endpoints of read replicas, and defaults to CAIRN_REPLICA. The library queries replicas first, and
     never sends them the bodies of entries.
 
-    `timeout` is the number of seconds that a call may take, including all retries.
+    `timeout` is the number of seconds that a call may take, including all retries. `math.inf` means no limit.
 
     `max_age` limits stale responses about data that can change: a health code's status, any other value in the ledger's
     map, and the end of the log. Such a read raises `Unknown` if the newest certificate is older than `max_age` seconds.
     None accepts any age.
+
+    From edition 11, a read of a register or a document sees every write that was certified before the read began.
+    `local=True` reads from a node's own state instead. A local read works without a quorum, but can miss the latest writes
+    of other sessions. A `max_age` above 30 seconds, or None, implies local reads.
 
     `ca` is the path of a CA certificate, which you need if the system does not trust a node's TLS certificate. For mutual
     TLS, `certificate` holds the paths of the client's TLS certificate and private key.
@@ -486,4 +564,5 @@ def connect(
         replicas = os.environ.get("CAIRN_REPLICA", "")
     named = replicas.split(",") if isinstance(replicas, str) else replicas
     replicas = [replica.strip() for replica in named if replica.strip()]
-    return Ledger([node.strip() for node in nodes], pinned, timeout, authority, identity, max_age, replicas)
+    nodes = [node.strip() for node in nodes]
+    return Ledger(_Options(nodes, replicas, pinned.strip(), timeout, max_age, local, authority, identity))
