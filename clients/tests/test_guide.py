@@ -1,15 +1,17 @@
 """Runs the programs of docs/develop/clients.md and docs/develop/registers.md as they are printed."""
 
+import os
 import re
 import shutil
 import sqlite3
+import subprocess
 import sys
 import time
 import unittest
 from contextlib import closing
 
 import cairn
-from support import NODE_MODULES, PROGRAMS, ROOT, LedgerTest
+from support import NODE_MODULES, PATIENCE_S, PROGRAMS, ROOT, LedgerTest
 
 GUIDE = (ROOT / "docs/develop/clients.md").read_text(encoding="utf-8")
 REGISTERS = (ROOT / "docs/develop/registers.md").read_text(encoding="utf-8")
@@ -134,6 +136,20 @@ class Guide(LedgerTest):
         (self.folder / "shops.mjs").write_text(SHOPS)
         (self.folder / "node_modules").symlink_to(NODE_MODULES)
         self.assertEqual(self.run_program("node", "shops.mjs", key.public_key), "shop/1 valid valid\nshop/2 revoked revoked\n")
+
+    def test_a_service_shuts_down_cleanly(self) -> None:
+        (self.folder / "service.py").write_text(printed("python", "import signal\n"))
+        (self.folder / "service.mjs").write_text(printed("js", "// service.mjs"))
+        (self.folder / "node_modules").symlink_to(NODE_MODULES)
+        office = cairn.Key.read(self.key("author-4")).public_key
+        environment = {**os.environ, "CAIRN_NODE": ",".join(self.nodes), "CAIRN_CHAIN_ID": self.chain_id}
+        for command in [(sys.executable, "service.py", office), ("node", "service.mjs", office)]:
+            service = subprocess.Popen(command, cwd=self.folder, env=environment, stdout=subprocess.PIPE, text=True)
+            self.addCleanup(service.kill)
+            self.assertEqual(service.stdout.readline(), "current\n")
+            service.terminate()
+            lines = service.communicate(timeout=PATIENCE_S)[0].splitlines()
+            self.assertEqual((lines[-1:], service.returncode), (["stopped"], 0))
 
     def test_javascript(self) -> None:
         (self.folder / "portal.mjs").write_text(printed("js", "import "))

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 /** Verifies receipts offline. The numbers are those of the sections of docs/spec/verify-a-receipt.md. */
 public final class Verifier {
   /** Read the changelog before you raise this: a later edition may verify differently. */
-  private static final int NEWEST_EDITION = 10;
+  private static final int NEWEST_EDITION = 11;
 
   private static final String BEGIN = "-----BEGIN CAIRN PROOF-----";
   private static final String END = "-----END CAIRN PROOF-----";
