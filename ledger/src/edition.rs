@@ -14,7 +14,7 @@
 use cairn_proto::v1;
 
 /// The newest edition that this program knows.
-pub(crate) const NEWEST: u32 = 10;
+pub(crate) const NEWEST: u32 = 11;
 
 // Edition 2
 
@@ -139,6 +139,12 @@ pub const MEMBERS_GRANT: Feature = Feature::since(9);
 
 /// An entry can write several names atomically ([`crate::data::transaction`]).
 pub const TRANSACTIONS: Feature = Feature::since(10);
+
+// Edition 11
+
+/// Every member's node tells the others the height that it has signed. So a node can confirm that a read of a register
+/// or a document sees every certified write.
+pub const LINEARIZABLE_READS: Feature = Feature::since(11);
 
 /// The edition of a block, as rules see it. It cannot be compared, so a rule has to name a feature.
 #[derive(Debug, Clone, Copy)]

@@ -72,6 +72,7 @@ async fn order_state(
         namespace: ORDER_NAMESPACE.to_owned(),
         key: id.clone(),
         min_tree_size: 0,
+        local: false,
     };
     let mut ledger = LedgerServiceClient::new(channel);
     let receipt = ledger.get_map_proof(request).await?.into_inner().receipt;

@@ -159,6 +159,7 @@ async fn proofs_verify(cluster: &Cluster, channel: Channel, recorded: &Recorded,
         namespace: code::ERASED_NAMESPACE.to_owned(),
         key: recorded.status.entry_id.clone(),
         min_tree_size: 0,
+        local: false,
     };
     let proof = ledger.get_map_proof(request).await.unwrap().into_inner();
     let value = verify::map_receipt(cluster.chain(), &proof.receipt.unwrap()).unwrap();

@@ -231,7 +231,8 @@ impl<'a> Known<'a> {
                 "code": { "type": "string", "description": "The gRPC status code, such as NOT_FOUND." },
                 "reason": { "type": "string", "description": "The reason, such as ENTRY_NOT_FOUND." },
                 "message": { "type": "string", "description": "A human-readable description of the error." },
-                "status": { "$ref": "#/components/schemas/EntryStatus", "description": "The status of an entry that a rule has rejected." },
+                "entry_id": { "type": "string", "description": "The id of the submitted entry, in hex digits." },
+                "status": { "$ref": "#/components/schemas/EntryStatus", "description": "The status of an entry that a rule has rejected, or whose outcome is unknown." },
             },
             "examples": [{ "code": "INVALID_ARGUMENT", "reason": "FIELD_INVALID", "message": "code: must be hex digits" }],
         }));

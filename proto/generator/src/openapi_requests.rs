@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 const ID: &str = "9f03c1a47be15c0f41d23b6a8d29e1074f6b0a5c72d9e8134a60bc5d17f2e907";
 
 /// The methods that read the current state, and therefore need a recent certificate.
-const CURRENT_STATE: [&str; 12] = [
+const CURRENT_STATE: [&str; 13] = [
     "BatchGetStatus",
     "BatchGetValues",
     "BatchGetVersions",
@@ -16,6 +16,7 @@ const CURRENT_STATE: [&str; 12] = [
     "GetStatus",
     "GetValue",
     "ListLotteries",
+    "ListNames",
     "ListOrders",
     "ListResults",
     "ListVersions",

@@ -6808,6 +6808,10 @@ pub struct GetMapProofRequest {
     /// behind waits for up to a second, and then fails with SIZE_NOT_REACHED. 0 accepts any size.
     #[prost(uint64, tag = "3")]
     pub min_tree_size: u64,
+    /// Requests a local read, as in GetValueRequest. This field matters only for a register, and for a document that the
+    /// node does not have. All other reads of the map are local. A read replica serves those two only as local reads.
+    #[prost(bool, tag = "4")]
+    pub local: bool,
 }
 /// The response of GetMapProof.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -6988,11 +6992,11 @@ pub mod ledger_service_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
-        /// Submits an entry. By default, the call returns when the entry's block is certified; wait_for can select an earlier
-        /// point. If a rule rejects the entry, the call fails with FAILED_PRECONDITION. That error carries the rule's reason,
-        /// and has the EntryStatus among the error details. If the deadline expires first, the response reports the state that
-        /// the entry has reached. The exception is a rejection that is not certified yet, which fails with DEADLINE_EXCEEDED.
-        /// It is safe to retry with the same entry: the ledger records the entry once, and the result is the same.
+        /// Submits an entry. The call succeeds only when the entry is accepted and has reached the state in wait_for, which is
+        /// certified by default. If a rule rejects the entry, the call fails with FAILED_PRECONDITION and the rule's reason.
+        /// If the deadline expires first, the call fails with DEADLINE_EXCEEDED, and the outcome is unknown. Both errors have
+        /// the EntryStatus among the details. It is safe to retry with the same entry: the ledger records the entry once, and
+        /// the node reports that outcome, even if a signing key has been replaced since.
         /// HTTP: POST /api/v1/entries
         pub async fn submit_entry(
             &mut self,
@@ -7020,6 +7024,7 @@ pub mod ledger_service_client {
         }
         /// Performs a dry run: reports whether the rules would accept an entry now, and records nothing. For kinds of entries
         /// that are submitted in bulk, such as chunks, the node checks only the signatures, the lifetime and the format.
+        /// For an entry that is already in a block, the node reports the recorded outcome.
         /// HTTP: POST /api/v1/entries/check
         pub async fn check_entry(
             &mut self,
@@ -7045,9 +7050,11 @@ pub mod ledger_service_client {
                 .insert(GrpcMethod::new("cairn.v1.LedgerService", "CheckEntry"));
             self.inner.unary(req, path, codec).await
         }
-        /// Submits many entries on one stream. The node sends one response for each entry, in the order of the requests. If a
-        /// rule rejects an entry, the response reports the rejection as soon as the entry's block is committed, and the stream
-        /// stays open.
+        /// Submits many entries on one stream. The node sends one response for each entry, in the order of the requests, when
+        /// the entry's block has reached the state in wait_for. If a rule rejects an entry, the response reports the
+        /// rejection, and the stream stays open. If an entry is refused, or does not reach that state within 10 s, the stream
+        /// ends with the error of SubmitEntry. That error applies to the first entry without a response. The outcomes of all
+        /// later entries are unknown.
         pub async fn submit_entries(
             &mut self,
             request: impl tonic::IntoStreamingRequest<
@@ -7548,11 +7555,11 @@ pub mod ledger_service_server {
     /// Generated trait containing gRPC methods that should be implemented for use with LedgerServiceServer.
     #[async_trait]
     pub trait LedgerService: std::marker::Send + std::marker::Sync + 'static {
-        /// Submits an entry. By default, the call returns when the entry's block is certified; wait_for can select an earlier
-        /// point. If a rule rejects the entry, the call fails with FAILED_PRECONDITION. That error carries the rule's reason,
-        /// and has the EntryStatus among the error details. If the deadline expires first, the response reports the state that
-        /// the entry has reached. The exception is a rejection that is not certified yet, which fails with DEADLINE_EXCEEDED.
-        /// It is safe to retry with the same entry: the ledger records the entry once, and the result is the same.
+        /// Submits an entry. The call succeeds only when the entry is accepted and has reached the state in wait_for, which is
+        /// certified by default. If a rule rejects the entry, the call fails with FAILED_PRECONDITION and the rule's reason.
+        /// If the deadline expires first, the call fails with DEADLINE_EXCEEDED, and the outcome is unknown. Both errors have
+        /// the EntryStatus among the details. It is safe to retry with the same entry: the ledger records the entry once, and
+        /// the node reports that outcome, even if a signing key has been replaced since.
         /// HTTP: POST /api/v1/entries
         async fn submit_entry(
             &self,
@@ -7563,6 +7570,7 @@ pub mod ledger_service_server {
         >;
         /// Performs a dry run: reports whether the rules would accept an entry now, and records nothing. For kinds of entries
         /// that are submitted in bulk, such as chunks, the node checks only the signatures, the lifetime and the format.
+        /// For an entry that is already in a block, the node reports the recorded outcome.
         /// HTTP: POST /api/v1/entries/check
         async fn check_entry(
             &self,
@@ -7577,9 +7585,11 @@ pub mod ledger_service_server {
             >
             + std::marker::Send
             + 'static;
-        /// Submits many entries on one stream. The node sends one response for each entry, in the order of the requests. If a
-        /// rule rejects an entry, the response reports the rejection as soon as the entry's block is committed, and the stream
-        /// stays open.
+        /// Submits many entries on one stream. The node sends one response for each entry, in the order of the requests, when
+        /// the entry's block has reached the state in wait_for. If a rule rejects an entry, the response reports the
+        /// rejection, and the stream stays open. If an entry is refused, or does not reach that state within 10 s, the stream
+        /// ends with the error of SubmitEntry. That error applies to the first entry without a response. The outcomes of all
+        /// later entries are unknown.
         async fn submit_entries(
             &self,
             request: tonic::Request<tonic::Streaming<super::SubmitEntriesRequest>>,
@@ -8848,7 +8858,8 @@ pub struct ListNamesRequest {
     /// The leaf index at which the search starts: 0 for the first page, and then the next_leaf of the previous response.
     #[prost(uint64, tag = "2")]
     pub start_leaf: u64,
-    /// The size of the log to search. 0 selects the size at the newest certified checkpoint.
+    /// The size of the log to search. 0 selects the size at the newest certified checkpoint, and makes the read
+    /// linearizable, as in KvService. For a local read, pass the size from GetCheckpoint.
     #[prost(uint64, tag = "3")]
     pub tree_size: u64,
 }
@@ -9455,6 +9466,10 @@ pub struct GetValueRequest {
     /// behind waits for up to a second, and then fails with SIZE_NOT_REACHED. 0 accepts any size.
     #[prost(uint64, tag = "3")]
     pub min_tree_size: u64,
+    /// Requests a local read: the node responds from its newest certified state, without querying the other members. A
+    /// local read works without a quorum, but can miss recent writes.
+    #[prost(bool, tag = "4")]
+    pub local: bool,
 }
 /// The response of GetValue.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -9478,6 +9493,9 @@ pub struct ListVersionsRequest {
     /// The minimum size of the certified log, as in GetValueRequest.
     #[prost(uint64, tag = "4")]
     pub min_tree_size: u64,
+    /// Requests a local read, as in GetValueRequest. Only the first page depends on this field.
+    #[prost(bool, tag = "5")]
+    pub local: bool,
 }
 /// The response of ListVersions.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -9501,6 +9519,9 @@ pub struct BatchGetVersionsRequest {
     /// The minimum size of the certified log, as in GetValueRequest.
     #[prost(uint64, tag = "2")]
     pub min_tree_size: u64,
+    /// Requests a local read, as in GetValueRequest.
+    #[prost(bool, tag = "3")]
+    pub local: bool,
 }
 /// The response of BatchGetVersions.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -9526,6 +9547,9 @@ pub struct BatchGetValuesRequest {
     /// state. Nodes of release 0.1.4 ignore this field.
     #[prost(uint64, tag = "3")]
     pub at_tree_size: u64,
+    /// Requests a local read, as in GetValueRequest. A read with at_tree_size is always local.
+    #[prost(bool, tag = "4")]
+    pub local: bool,
 }
 /// The response of BatchGetValues.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -9590,6 +9614,10 @@ pub mod kv_service_client {
     use tonic::codegen::http::Uri;
     /// Reads registers, with proofs. A register is one author's key-value store, and the keys of a register are called
     /// names. To write to a register, submit a Transaction entry, or a NamedValue entry before edition 10.
+    ///
+    /// On a ledger of edition 11 or later, a read is linearizable: it sees every write that was certified before the read
+    /// began. To confirm that, the node queries the other members. If it cannot confirm that within a second, the read fails
+    /// with UNAVAILABLE and the reason READ_NOT_CONFIRMED. Set `local` in the request to skip the confirmation.
     #[derive(Debug, Clone)]
     pub struct KvServiceClient<T> {
         inner: tonic::client::Grpc<T>,
@@ -9723,7 +9751,8 @@ pub mod kv_service_client {
             self.inner.unary(req, path, codec).await
         }
         /// Returns proofs of the latest KvState of many names, all against one checkpoint. The response does not contain the
-        /// values.
+        /// values. With an empty list, the method returns only the checkpoint, which covers every write that was certified
+        /// before the call unless the read is local.
         /// HTTP: POST /api/v1/kv
         pub async fn batch_get_versions(
             &mut self,
@@ -9838,7 +9867,8 @@ pub mod kv_service_server {
             tonic::Status,
         >;
         /// Returns proofs of the latest KvState of many names, all against one checkpoint. The response does not contain the
-        /// values.
+        /// values. With an empty list, the method returns only the checkpoint, which covers every write that was certified
+        /// before the call unless the read is local.
         /// HTTP: POST /api/v1/kv
         async fn batch_get_versions(
             &self,
@@ -9869,6 +9899,10 @@ pub mod kv_service_server {
     }
     /// Reads registers, with proofs. A register is one author's key-value store, and the keys of a register are called
     /// names. To write to a register, submit a Transaction entry, or a NamedValue entry before edition 10.
+    ///
+    /// On a ledger of edition 11 or later, a read is linearizable: it sees every write that was certified before the read
+    /// began. To confirm that, the node queries the other members. If it cannot confirm that within a second, the read fails
+    /// with UNAVAILABLE and the reason READ_NOT_CONFIRMED. Set `local` in the request to skip the confirmation.
     #[derive(Debug)]
     pub struct KvServiceServer<T> {
         inner: Arc<T>,

@@ -1284,6 +1284,7 @@ pub(crate) static GET_MAP_PROOF_REQUEST: Schema = Schema { name: "GetMapProofReq
     Field { tag: 1, name: "namespace", doc: doc!("A namespace of the map, such as \"author\", \"lottery\" or \"code\". docs/spec/formats.md lists the namespaces and the keys of each. Any other namespace fails with FIELD_INVALID."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "key", doc: doc!("The raw key. The key of a document or a health code is a hash, so a key of another length fails with FIELD_INVALID in those namespaces."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "min_tree_size", doc: doc!("The minimum size of the certified log. To read your own write, pass the write's leaf_index + 1. A node that is behind waits for up to a second, and then fails with SIZE_NOT_REACHED. 0 accepts any size."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "local", doc: doc!("Requests a local read, as in GetValueRequest. This field matters only for a register, and for a document that the node does not have. All other reads of the map are local. A read replica serves those two only as local reads."), label: NO_LABEL, kind: Kind::Bool, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::GetMapProofRequest { fn schema() -> &'static Schema { &GET_MAP_PROOF_REQUEST } }
 pub(crate) static GET_MAP_PROOF_RESPONSE: Schema = Schema { name: "GetMapProofResponse", doc: doc!("The response of GetMapProof."), label: NO_LABEL, fields: &[
@@ -1307,7 +1308,7 @@ impl Described for crate::v1::ListLeavesResponse { fn schema() -> &'static Schem
 pub(crate) static LIST_NAMES_REQUEST: Schema = Schema { name: "ListNamesRequest", doc: doc!("The request of ListNames."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "author", doc: doc!("32 bytes: the author's id."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "start_leaf", doc: doc!("The leaf index at which the search starts: 0 for the first page, and then the next_leaf of the previous response."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 3, name: "tree_size", doc: doc!("The size of the log to search. 0 selects the size at the newest certified checkpoint."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "tree_size", doc: doc!("The size of the log to search. 0 selects the size at the newest certified checkpoint, and makes the read linearizable, as in KvService. For a local read, pass the size from GetCheckpoint."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::ListNamesRequest { fn schema() -> &'static Schema { &LIST_NAMES_REQUEST } }
 pub(crate) static LIST_NAMES_RESPONSE: Schema = Schema { name: "ListNamesResponse", doc: doc!("The response of ListNames."), label: NO_LABEL, fields: &[
@@ -1364,6 +1365,7 @@ pub(crate) static GET_VALUE_REQUEST: Schema = Schema { name: "GetValueRequest", 
     Field { tag: 1, name: "author", doc: doc!("32 bytes: the author's id."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "name", doc: doc!("The name, which is the key in the author's register."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "min_tree_size", doc: doc!("The minimum size of the certified log. To read your own write, pass the write's leaf_index + 1. A node that is behind waits for up to a second, and then fails with SIZE_NOT_REACHED. 0 accepts any size."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "local", doc: doc!("Requests a local read: the node responds from its newest certified state, without querying the other members. A local read works without a quorum, but can miss recent writes."), label: NO_LABEL, kind: Kind::Bool, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::GetValueRequest { fn schema() -> &'static Schema { &GET_VALUE_REQUEST } }
 pub(crate) static GET_VALUE_RESPONSE: Schema = Schema { name: "GetValueResponse", doc: doc!("The response of GetValue."), label: NO_LABEL, fields: &[
@@ -1375,6 +1377,7 @@ pub(crate) static LIST_VERSIONS_REQUEST: Schema = Schema { name: "ListVersionsRe
     Field { tag: 2, name: "name", doc: doc!("The name, which is the key in the author's register."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "from_version", doc: doc!("The next_from_version of the previous response, or 0 for the first page."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 4, name: "min_tree_size", doc: doc!("The minimum size of the certified log, as in GetValueRequest."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 5, name: "local", doc: doc!("Requests a local read, as in GetValueRequest. Only the first page depends on this field."), label: NO_LABEL, kind: Kind::Bool, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::ListVersionsRequest { fn schema() -> &'static Schema { &LIST_VERSIONS_REQUEST } }
 pub(crate) static LIST_VERSIONS_RESPONSE: Schema = Schema { name: "ListVersionsResponse", doc: doc!("The response of ListVersions."), label: NO_LABEL, fields: &[
@@ -1386,6 +1389,7 @@ impl Described for crate::v1::ListVersionsResponse { fn schema() -> &'static Sch
 pub(crate) static BATCH_GET_VERSIONS_REQUEST: Schema = Schema { name: "BatchGetVersionsRequest", doc: doc!("The request of BatchGetVersions."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "name_hashes", doc: doc!("The hashes of the names, computed like name_hash in NamedValue. At most 1,000 hashes, of 32 bytes each."), label: NO_LABEL, kind: Kind::Bytes, repeated: true, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "min_tree_size", doc: doc!("The minimum size of the certified log, as in GetValueRequest."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "local", doc: doc!("Requests a local read, as in GetValueRequest."), label: NO_LABEL, kind: Kind::Bool, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::BatchGetVersionsRequest { fn schema() -> &'static Schema { &BATCH_GET_VERSIONS_REQUEST } }
 pub(crate) static BATCH_GET_VERSIONS_RESPONSE: Schema = Schema { name: "BatchGetVersionsResponse", doc: doc!("The response of BatchGetVersions."), label: NO_LABEL, fields: &[
@@ -1397,6 +1401,7 @@ pub(crate) static BATCH_GET_VALUES_REQUEST: Schema = Schema { name: "BatchGetVal
     Field { tag: 1, name: "name_hashes", doc: doc!("The hashes of the names, computed like name_hash in NamedValue. At most 1,000 hashes, of 32 bytes each."), label: NO_LABEL, kind: Kind::Bytes, repeated: true, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "min_tree_size", doc: doc!("The minimum size of the certified log, as in GetValueRequest."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "at_tree_size", doc: doc!("Reads a snapshot: the node returns the versions that were the latest when the log had this size, so that several responses show the same state. The node waits for this size as it does for min_tree_size. 0 selects the newest state. Nodes of release 0.1.4 ignore this field."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "local", doc: doc!("Requests a local read, as in GetValueRequest. A read with at_tree_size is always local."), label: NO_LABEL, kind: Kind::Bool, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::BatchGetValuesRequest { fn schema() -> &'static Schema { &BATCH_GET_VALUES_REQUEST } }
 pub(crate) static BATCH_GET_VALUES_RESPONSE: Schema = Schema { name: "BatchGetValuesResponse", doc: doc!("The response of BatchGetValues."), label: NO_LABEL, fields: &[

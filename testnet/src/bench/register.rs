@@ -221,6 +221,7 @@ impl Register<'_> {
                 author,
                 name,
                 min_tree_size: 0,
+                local: false,
             }
             .encode_to_vec()
             .into()

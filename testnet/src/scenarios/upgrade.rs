@@ -10,8 +10,12 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
+use cairn_ledger::apps::evidence;
 use cairn_ledger::chain::NEWEST_RULES;
 use cairn_ledger::data::policy;
+use cairn_ledger::edition::LINEARIZABLE_READS;
+use cairn_proto::v1;
+use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
 use serde_json::Value;
 
 use super::edition_10::{self, Register};
@@ -23,12 +27,19 @@ use crate::harness::layout::Layout;
 use crate::harness::process;
 use crate::scene::{REJECTED, Scene};
 
-/// The release to which a node can be downgraded.
-const PREVIOUS_RELEASE: &str = "0.1.4";
-/// The newest edition that the previous release knows.
-const PREVIOUS_EDITION: u32 = 9;
-/// The format of the previous release's data directories.
-const PREVIOUS_FORMAT: &str = "5\n";
+/// The releases that the nodes can begin with, oldest first.
+const RELEASES: [Release; 2] = [
+    Release {
+        version: "0.1.4",
+        edition: 9,
+        format: "5\n",
+    },
+    Release {
+        version: "0.2.0",
+        edition: 10,
+        format: "6\n",
+    },
+];
 /// Blocks between what is agreed on now and when it begins: enough for the offices to sign.
 const AHEAD: u64 = 40;
 /// The pause between the documents of the office that writes all the time.
@@ -38,11 +49,22 @@ const CATCH_UP: Duration = Duration::from_secs(120);
 /// A title that turns what follows it around. Edition 1 records it.
 const BIDI_TITLE: &str = "minutes \u{202e}fdp.lanif";
 
+/// A release to which a node can be downgraded.
+struct Release {
+    version: &'static str,
+    /// The newest edition that it knows.
+    edition: u32,
+    /// The newest format of data directories that it opens.
+    format: &'static str,
+}
+
 /// The program that the nodes begin with.
 #[derive(Debug, Clone, Default)]
 pub struct Older {
     /// The previous release's binary. `None`: that of this build.
     program: Option<PathBuf>,
+    /// The newest edition that the previous release knows.
+    edition: Option<u32>,
 }
 
 impl Older {
@@ -54,23 +76,20 @@ impl Older {
         let output = output.with_context(|| format!("cannot run {}", program.display()))?;
         let text = String::from_utf8_lossy(&output.stdout);
         let version = text.split_whitespace().nth(1).unwrap_or_default();
-        ensure!(
-            version == PREVIOUS_RELEASE,
-            "{} is not cairn-node {PREVIOUS_RELEASE}, the previous release",
-            program.display()
-        );
+        let release = RELEASES.iter().find(|release| release.version == version);
+        let release = release.with_context(|| {
+            let versions = RELEASES.map(|release| release.version).join(" or ");
+            format!("{} is not cairn-node {versions}", program.display())
+        })?;
         Ok(Older {
             program: Some(program.to_owned()),
+            edition: Some(release.edition),
         })
     }
 
     /// The edition that the ledger begins with. The way back matters most for the older program's newest one.
     fn first_edition(&self) -> u32 {
-        if self.program.is_some() {
-            PREVIOUS_EDITION
-        } else {
-            1
-        }
+        self.edition.unwrap_or(1)
     }
 
     /// The genesis of so many members. Its granters are the members' offices, which edition 9 changes.
@@ -102,7 +121,9 @@ pub async fn run(scene: &mut Scene, cluster: &mut Cluster, older: &Older) -> any
         replace_programs(scene, cluster, older, &mut register, &mut document).await?;
         let first = older.first_edition();
         change_editions(scene, cluster, first, &mut register, &mut document).await?;
-        if let Some(program) = &older.program {
+        if let Some(program) = &older.program
+            && first < edition_10::EDITION
+        {
             edition_10::check_no_way_back(scene, cluster, program).await?;
         }
         is_done.store(true, Ordering::Relaxed);
@@ -288,6 +309,9 @@ async fn change_editions(
         if version == edition_10::EDITION {
             register.check_transaction(scene).await?;
         }
+        if version == LINEARIZABLE_READS.first_edition() {
+            read_at_every_node(scene).await?;
+        }
         check_format(scene, &ids, version)?;
     }
     let what = format!("one edition after the other, from {first} to {NEWEST_RULES}");
@@ -295,12 +319,30 @@ async fn change_editions(
     Ok(())
 }
 
-/// Fails if a node could not be downgraded although the previous release knows this edition.
+/// Checks that every node can confirm a linearizable read of a document's absence.
+async fn read_at_every_node(scene: &Scene) -> anyhow::Result<()> {
+    for url in scene.plan.urls() {
+        let request = v1::GetMapProofRequest {
+            namespace: evidence::NAMESPACE.to_owned(),
+            key: vec![0; 32].into(),
+            ..Default::default()
+        };
+        let mut ledger = LedgerServiceClient::connect(url.clone()).await?;
+        let response = ledger.get_map_proof(request).await;
+        response.with_context(|| format!("a linearizable read at {url}"))?;
+    }
+    Ok(())
+}
+
+/// Fails if a node could not be downgraded although a release knows this edition.
 fn check_format(scene: &Scene, ids: &[u64], edition: u32) -> anyhow::Result<()> {
-    for &id in ids.iter().filter(|_| edition <= PREVIOUS_EDITION) {
+    let Some(release) = RELEASES.iter().find(|release| edition <= release.edition) else {
+        return Ok(());
+    };
+    for &id in ids {
         let format = fs::read_to_string(scene.layout.node_data(id).join("format"))?;
         ensure!(
-            format == PREVIOUS_FORMAT,
+            format == release.format,
             "node {id} has the format {format} under edition {edition}, so it cannot go back"
         );
     }

@@ -79,5 +79,6 @@ fn value_request(author: &SigningKey, name: &str) -> v1::GetValueRequest {
         author: id_of(author),
         name: name.to_owned(),
         min_tree_size: 0,
+        local: false,
     }
 }

@@ -194,20 +194,24 @@ async fn a_read_waits_for_the_log_size_that_it_needs_or_fails() {
             name: "licence 0".to_owned(),
             from_version: 0,
             min_tree_size,
+            local: false,
         }),
         versions.batch_get_versions(v1::BatchGetVersionsRequest {
             name_hashes: name_hashes.clone(),
             min_tree_size,
+            local: false,
         }),
         values.batch_get_values(v1::BatchGetValuesRequest {
             name_hashes: name_hashes.clone(),
             min_tree_size,
             at_tree_size: 0,
+            local: false,
         }),
         ledger.get_map_proof(v1::GetMapProofRequest {
             namespace: kv::NAMESPACE.to_owned(),
             key: name_hashes[0].clone(),
             min_tree_size,
+            local: false,
         }),
     );
     assert!(began.elapsed() >= Duration::from_secs(1));

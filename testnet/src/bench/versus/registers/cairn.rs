@@ -223,6 +223,7 @@ impl Run<'_> {
                 author: Bytes::copy_from_slice(key.verifying_key().as_bytes()),
                 name: names[rng.below(names.len() as u64) as usize].clone(),
                 min_tree_size: 0,
+                local: false,
             };
             Bytes::from(request.encode_to_vec())
         };

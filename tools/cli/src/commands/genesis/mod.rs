@@ -32,7 +32,7 @@ const EXAMPLE: &str = r#"Examples:
 
 A plan with all possible keys:
   name = "Suzhou testnet"
-  rules_version = 10              # the edition (default: the latest)
+  rules_version = 11              # the edition (default: the latest)
   created_at_ms = 1790000000000   # (default: now)
   beacons = ["quicknet"]          # public beacons for lotteries (default: all known ones)
   # mandate_policy = "none"       # no granters: nobody can ever grant a mandate or erase a body

@@ -73,6 +73,7 @@ impl Backend {
         let states = self.batch_get_versions(v1::BatchGetVersionsRequest {
             name_hashes,
             min_tree_size: request.min_tree_size,
+            local: request.local,
         })?;
         Ok(self
             .with_source(|source| source.values(&names, states.proofs, at_tree_size))
