@@ -26,6 +26,7 @@
 //! |---|---|
 //! | `core` | [`Core`]: the start, requests of other members, the status; [`SelfRepair`] |
 //! | `ordering` | the write path: submitting, forwarding, overdue entries, the sequencer |
+//! | `read_barrier` | confirms that the view has every certified block, for linearizable reads |
 //! | `leadership` | elections after a lost leader, stepping down, deposing a leader, leadership transfer |
 //! | `certificate_sync` | the exchange of stored certificates, which gives every node the earliest dates |
 //! | [`repair`] | replacing a damaged state with another member's |
@@ -60,6 +61,7 @@ mod ordering;
 mod peers;
 mod pending;
 mod raft;
+mod read_barrier;
 pub mod recovery;
 pub mod repair;
 mod snapshot;
@@ -75,6 +77,7 @@ pub use crate::core::lag::Lag;
 pub use crate::core::self_repair::{RepairHost, SelfRepair};
 pub use crate::core::start::check_log_has;
 pub use crate::core::status::{CoreStatus, PeerView};
+pub use crate::core::submission::{EntryReport, NotAdmitted, SubmitOutcome};
 pub use crate::cosign::CosignError;
 pub use crate::cosign::stored_epochs;
 pub use crate::damage::{DataError, is_damage, is_disk_full};
@@ -89,6 +92,7 @@ pub use crate::peers::quorum::{Cosigners, Quorum};
 pub use crate::pending::rejected::SubmitRejected;
 pub use crate::raft::snapshot_transfer::receive::STALLED_AFTER;
 pub use crate::raft::timing::Timing;
+pub use crate::read_barrier::ReadBarrierError;
 pub use crate::recovery::log_repair::LogRepair;
 pub use crate::recovery::rollback::ResumeError;
 pub use crate::snapshot::erasures::{ErasureStep, PendingErasures};

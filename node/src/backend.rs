@@ -71,6 +71,14 @@ impl Backend {
         }
     }
 
+    /// True from the start until the view has caught up with the ledger, or has failed to.
+    pub fn is_starting(&self) -> watch::Receiver<bool> {
+        match self {
+            Backend::Member(core) => core.is_starting(),
+            Backend::Replica(replica) => replica.is_starting(),
+        }
+    }
+
     /// The certified checkpoint at `height`. A replica has only its newest one.
     pub fn checkpoint_at(&self, height: u64) -> Result<Option<v1::Checkpoint>, StateError> {
         match self {

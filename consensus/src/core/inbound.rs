@@ -129,6 +129,7 @@ pub(crate) async fn handle(
                 RequestKind::RollbackCheck => rollback_check(shared, from).await,
                 RequestKind::TreeHead => tree_head(shared, &body),
                 RequestKind::Cosignatures => cosignatures(shared, &body),
+                RequestKind::SignedHeight => signed_height(shared),
                 RequestKind::Overdue => shared.submitter.passed_on(from, body).await,
                 RequestKind::Accusation => shared.omission.accused_by(from, &body),
                 RequestKind::State | RequestKind::Certificates => {
@@ -352,6 +353,13 @@ fn epochs(shared: &Shared, body: &[u8]) -> Result<Bytes, String> {
         epoch_changes: changes.take(MAX_CHANGES).cloned().collect(),
     };
     Ok(answer.encode_to_vec().into())
+}
+
+/// The response to another member's read barrier.
+fn signed_height(shared: &Shared) -> Result<Bytes, String> {
+    let height = shared.read_barrier.signed_height();
+    let height = height.ok_or("this node does not cosign at present")?;
+    Ok(Bytes::copy_from_slice(&height.to_be_bytes()))
 }
 
 /// This member's signatures of the log at a certified header.

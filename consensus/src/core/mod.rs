@@ -6,6 +6,8 @@
 //!
 //! - `config`: what a start needs, and why it fails.
 //! - `start`: opens the disks and starts Raft. `tasks` spawns every task, and `shared` holds the result.
+//! - `submission`: what a client is told about an entry that it submits.
+//! - `catch_up`: when a node that has started may serve the current state.
 //! - `compact`: shortens the Raft log for the operator.
 //! - `self_repair`: what a node does about a damaged state. `repair`: replaces that state.
 //! - `key_switch`: when a node may switch to its next keys.
@@ -13,6 +15,7 @@
 //! - `status`, `lag`, `backlog`, `quorum_monitor`: what operators and clients learn of this node.
 
 pub(crate) mod backlog;
+mod catch_up;
 pub(crate) mod compact;
 pub(crate) mod config;
 mod inbound;
@@ -24,6 +27,7 @@ pub(crate) mod self_repair;
 mod shared;
 pub(crate) mod start;
 pub(crate) mod status;
+pub(crate) mod submission;
 mod tasks;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -64,6 +68,7 @@ use crate::network::{Clock as _, Inbound, Lane};
 use crate::peers::key_proof;
 use crate::peers::quorum::{Cosigners, Quorum};
 use crate::pending::rejected::SubmitRejected;
+use crate::read_barrier::ReadBarrierError;
 use crate::recovery::backup;
 use crate::recovery::rollback::ResumeError;
 use crate::stop::StopSignal;
@@ -237,6 +242,18 @@ impl Core {
     /// checkpoint. `None`: nothing is certified yet, or that state is being rebuilt after a start.
     pub fn view(&self) -> Option<Arc<View>> {
         self.shared.ledger.view()
+    }
+
+    /// Waits until [`Core::view`] has every block that was certified, at any node, before this call. It fails after a
+    /// second. Until a change to edition 11 is recorded, it returns at once, and promises nothing.
+    pub async fn read_barrier(&self) -> Result<(), ReadBarrierError> {
+        self.shared.read_barrier.wait().await
+    }
+
+    /// True from the start until the view has caught up with the other members, or has failed to. Meanwhile, the view
+    /// must not be served as the current state.
+    pub fn is_starting(&self) -> watch::Receiver<bool> {
+        self.shared.is_starting.subscribe()
     }
 
     /// The state after the newest applied block. It may not be certified yet, so it serves to explain

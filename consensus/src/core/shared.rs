@@ -31,6 +31,7 @@ use crate::raft::handle::RaftHandle;
 use crate::raft::log::{Durable, SyncTimes};
 use crate::raft::log_hashes::LogHashes;
 use crate::raft::snapshot_transfer::receive::Receiver;
+use crate::read_barrier::ReadBarrier;
 use crate::recovery::certified_state::CertifiedState;
 use crate::recovery::participation::RollbackCheck;
 use crate::repair::send::Sender;
@@ -64,6 +65,9 @@ pub(crate) struct Shared {
     pub(crate) ready: watch::Sender<bool>,
     pub(crate) rollback_check: Arc<RollbackCheck>,
     pub(crate) certified_state: Arc<CertifiedState>,
+    pub(crate) read_barrier: Arc<ReadBarrier>,
+    /// Whether the view may still lack blocks that the others signed before this node started.
+    pub(crate) is_starting: watch::Sender<bool>,
     /// How often a voter has lost acknowledged entries while this node led.
     pub(crate) reversions: Arc<AtomicU64>,
     pub(crate) reachable: watch::Sender<Arc<v1::MemberSet>>,

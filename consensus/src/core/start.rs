@@ -47,6 +47,7 @@ use crate::raft::network::RaftNetworks;
 use crate::raft::presence::Presence;
 use crate::raft::snapshot_transfer::receive::Receiver;
 use crate::raft::state_machine::StateMachine;
+use crate::read_barrier::ReadBarrier;
 use crate::recovery::certified_state::CertifiedState;
 use crate::recovery::lost_disk::Recovery;
 use crate::recovery::participation::RollbackCheck;
@@ -268,6 +269,7 @@ fn assemble(
     let (me, store) = (config.raft_id, ledger.state.store.clone());
     let rollback_check = Arc::new(rollback_check(config, &ledger, &raft));
     let certified_state = Arc::new(certified_state(config, &ledger));
+    let read_barrier = Arc::new(ReadBarrier::new(&rollback_check, ledger.state.clone()));
     let stopped = raft.stopped;
     let quorum = watch::Sender::new(None);
     let links = Arc::new(Links::new(config.timing.limits()));
@@ -355,6 +357,8 @@ fn assemble(
         ready: rollback_check.ready.clone(),
         rollback_check,
         certified_state,
+        read_barrier,
+        is_starting: watch::Sender::new(true),
         reversions: Arc::default(),
         reachable: watch::Sender::new(Arc::default()),
         checks: raft.checks,

@@ -7,6 +7,7 @@ use cairn_storage::StateStore;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 
+use super::catch_up;
 use super::config::CoreConfig;
 use super::lag;
 use super::quorum_monitor::QuorumMonitor;
@@ -45,6 +46,8 @@ pub(super) fn spawn(
     let certificate_sync = shared.certificate_sync.clone();
     let sync = certificate_sync.run(shared.ready.subscribe(), shared.reachable.subscribe());
     tasks.push(tokio::spawn(sync));
+    tasks.push(tokio::spawn(shared.read_barrier.clone().run()));
+    tasks.push(tokio::spawn(catch_up::watch(shared)));
     tasks
 }
 

@@ -33,6 +33,11 @@ pub(super) fn ends(header: &v1::Header) -> bool {
     header.next_members_hash != header.members_hash
 }
 
+/// The epoch of the block after the one with this header.
+pub(crate) fn next_epoch(header: &v1::Header) -> u64 {
+    header.epoch + u64::from(ends(header))
+}
+
 /// The epochs according to the state: all changes whose certificate is in the chain, and the next
 /// one if this node has its certificate.
 pub fn stored_epochs(chain: &Chain, store: &StateStore) -> Result<Epochs, CosignError> {

@@ -59,8 +59,8 @@ use ed25519_dalek::SigningKey;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-pub(crate) use self::epochs::others;
 pub use self::epochs::stored_epochs;
+pub(crate) use self::epochs::{next_epoch, others};
 pub use self::error::CosignError;
 use self::evidence::Contradictions;
 pub(crate) use self::guard_state::GuardState;
@@ -133,6 +133,8 @@ pub(crate) struct Cosigner {
     observed_at_start: Observer,
     /// The height that is being written to the sign guard, or 0.
     recording: AtomicU64,
+    /// The height in the sign guard, or 0. The guard itself is locked during its disk sync.
+    signed_height: AtomicU64,
     store: Arc<StateStore>,
     ledger: Arc<LedgerState>,
     inner: Mutex<Inner>,
@@ -185,6 +187,7 @@ impl Cosigner {
             clock,
             guard_state: Mutex::new(GuardState::read(guard.log())?),
             observed_at_start: observer.clone(),
+            signed_height: AtomicU64::new(guard.held().map_or(0, |held| held.height)),
             guard,
             recording: AtomicU64::new(0),
             store,
@@ -375,7 +378,9 @@ impl Cosigner {
         self.recording.store(height, Ordering::Relaxed);
         let permitted = self.guard.permit(epoch, height, hash, descends);
         self.recording.store(0, Ordering::Relaxed);
-        Ok(permitted?)
+        permitted?;
+        self.signed_height.fetch_max(height, Ordering::SeqCst);
+        Ok(())
     }
 
     /// Signs a checkpoint if this member may, and begins to collect cosignatures for it.
@@ -509,6 +514,11 @@ impl Cosigner {
         Some(self.recording.load(Ordering::Relaxed)).filter(|height| *height > 0)
     }
 
+    /// This member has signed no block above this height. The height rises before a cosignature exists.
+    pub(crate) fn signed_height(&self) -> u64 {
+        self.signed_height.load(Ordering::SeqCst)
+    }
+
     pub(crate) fn certified_height(&self) -> Option<u64> {
         self.certified.borrow().as_ref().map(|c| c.header().height)
     }
@@ -558,6 +568,11 @@ impl Cosigner {
     /// The epochs that this node knows, with their members and certified changes.
     pub(crate) fn epochs(&self) -> watch::Receiver<Arc<Epochs>> {
         self.epochs.subscribe()
+    }
+
+    /// The present value of [`Cosigner::epochs`].
+    pub(crate) fn known_epochs(&self) -> Arc<Epochs> {
+        self.epochs.borrow().clone()
     }
 
     /// The member that last mentioned an epoch that this node does not know.

@@ -2,7 +2,8 @@
 //! batches.
 //!
 //! Submitting an entry again that is queued or has an outcome succeeds. A rejection has a stable
-//! reason. If the leader changes, entries that are pending on this node are sent to the new one,
+//! reason. A reason that the entry causes is returned only if no copy that the call has sent can be
+//! recorded. If the leader changes, entries that are pending on this node are sent to the new one,
 //! except changes of members, which the client's call submits again.
 
 use std::collections::HashMap;
@@ -12,8 +13,10 @@ use std::time::Duration;
 use bytes::Bytes;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::data::admission::{self, Admitted};
-use cairn_ledger::data::records;
+use cairn_ledger::data::{map, records};
 use cairn_ledger::engine::apply;
+use cairn_ledger::hash::Hash;
+use cairn_ledger::runtime::signers;
 use cairn_proto::v1::{self, RejectReason};
 use cairn_storage::StateStore;
 use prost::Message as _;
@@ -71,10 +74,8 @@ impl Submitter {
         awaited: bool,
     ) -> Vec<Answer> {
         let count = entries.len();
+        let is_stopped = self.stopped.borrow().is_some();
         let lost = self.quorum.borrow().filter(Quorum::is_lost);
-        if self.stopped.borrow().is_some() {
-            return vec![Err(SubmitRejected::Stopped); count];
-        }
         let mut answers = vec![Ok(()); count];
         let mut places = Vec::new();
         let mut pending_entry = Vec::new();
@@ -82,6 +83,12 @@ impl Submitter {
             // Done on this thread: it takes less time than verifying the signature, and than
             // changing the thread.
             let entry = match self.precheck(entry, awaited) {
+                Ok(None) => continue,
+                // The state of a stopped node is too old to refuse an entry.
+                _ if is_stopped => {
+                    answers[place..].fill(Err(SubmitRejected::Stopped));
+                    break;
+                }
                 Ok(Some(entry)) => match lost {
                     None => Arc::new(entry),
                     // Without a quorum, the entry could not be committed before the client times out.
@@ -90,7 +97,6 @@ impl Submitter {
                         break;
                     }
                 },
-                Ok(None) => continue,
                 Err(rejected) => {
                     answers[place..].fill(Err(rejected));
                     break;
@@ -247,6 +253,10 @@ impl Submitter {
         let reason = apply::drop_reason(&self.chain, &*state, entry, self.clock.now_ms());
         match reason.ok().flatten() {
             None => Ok(true),
+            // `state` is no snapshot. A block may have recorded the entry since the first read.
+            Some(_) if matches!(records::entry_outcome(&*self.store, &entry.id), Ok(Some(_))) => {
+                Ok(false)
+            }
             Some(RejectReason::ApprovalMissing) => {
                 Err(member_check::without_approval(entry, &self.store))
             }
@@ -256,6 +266,25 @@ impl Submitter {
             Some(RejectReason::ApprovalUnexpected) => Err(SubmitRejected::ApprovalUnexpected),
             Some(reason) => Err(SubmitRejected::Rule(reason)),
         }
+    }
+
+    /// Whether the refusal of an entry also holds for the copies that other members may have. Other causes can
+    /// pass, such as a quota that is used up.
+    pub(crate) fn is_refused_for_good(
+        &self,
+        kind: v1::EntryKind,
+        id: &Hash,
+        signed: &v1::SignedEntry,
+    ) -> bool {
+        let has_ended = |signature: &v1::Signature| {
+            let key = &signature.public_key;
+            let found = map::message::<v1::AuthorKey>(&*self.store, signers::KEY_NAMESPACE, key);
+            matches!(found, Ok(Some(key)) if key.ended)
+        };
+        // No member keeps a copy of a change of members. A replaced or revoked key never signs again.
+        let is_lasting =
+            kind == v1::EntryKind::MembershipChange || signed.signatures.iter().any(has_ended);
+        is_lasting && matches!(records::entry_outcome(&*self.store, id), Ok(None))
     }
 
     /// Sends pending entries to each new leader, until it has accepted them.
@@ -311,9 +340,21 @@ impl Submitter {
         let until = Instant::now() + self.deadline;
         let mut leadership = self.leadership.clone();
         let mut answers = Vec::with_capacity(entries.len());
+        let mut is_retry = false;
         loop {
             leadership.mark_unchanged();
-            answers.extend(self.send_to_leader(&entries[answers.len()..]).await);
+            let rest = &entries[answers.len()..];
+            for (entry, answer) in rest.iter().zip(self.send_to_leader(rest).await) {
+                // An earlier attempt, or `follow_leader`, may have delivered a copy.
+                let is_in_doubt = is_retry
+                    && answer.is_err_and(|rejected| rejected.is_caused_by_entry())
+                    && !self.is_refused_for_good(entry.kind, &entry.id, &entry.signed);
+                answers.push(if is_in_doubt {
+                    Err(SubmitRejected::Unreachable)
+                } else {
+                    answer
+                });
+            }
             let taken = answers.iter().take_while(|answer| answer.is_ok()).count();
             let is_retryable = matches!(
                 answers.get(taken),
@@ -328,6 +369,7 @@ impl Submitter {
                 return answers;
             }
             answers.truncate(taken);
+            is_retry = true;
         }
     }
 

@@ -21,6 +21,8 @@ pub(crate) enum RequestKind {
     State = 12,
     /// Only on the snapshot lane.
     Certificates = 13,
+    /// Without a body. The response is the height in the sign guard, as 8 big-endian bytes.
+    SignedHeight = 14,
 }
 
 impl RequestKind {
@@ -39,6 +41,7 @@ impl RequestKind {
             11 => RequestKind::Accusation,
             12 => RequestKind::State,
             13 => RequestKind::Certificates,
+            14 => RequestKind::SignedHeight,
             _ => return None,
         };
         Some((kind, request.slice(1..)))

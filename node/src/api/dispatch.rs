@@ -21,16 +21,16 @@ use tonic::{Code, Status};
 use tower::Service;
 
 use super::access::Callers;
-use super::errors::{self, Failure, members_only, overloaded, reason};
+use super::errors::{self, Failure, members_only, no_registers, overloaded, reason};
 use super::http::grpc_web::{self, BrowserRequest};
 use super::http::json::{self, HttpApi, RoutedRequest};
 use super::limits::MAX_REQUEST;
-use super::limits::connections::Connection;
+use super::limits::connections::{Connection, DeferredLongRead};
 use super::limits::deadline::call_timeout;
 use super::limits::pools::{SchedulingDelay, Work, WorkerPools};
 use super::limits::request_budget::{self, Messages, read_body};
 use super::limits::response_budget;
-use super::methods::{Method, Nodes, OTHER, Responses};
+use super::methods::{Consistency, Method, Nodes, OTHER, Responses};
 use crate::monitoring::metrics::Metrics;
 
 /// Where tonic puts details.
@@ -236,9 +236,13 @@ impl Dispatcher {
         }
         // A replica does not forward calls, so that load spikes do not reach the members.
         let Some(member) = self.member.clone() else {
+            let status = match method.consistency {
+                Consistency::Linearizable => no_registers(),
+                Consistency::Local => members_only(),
+            };
             self.metrics
-                .call(method.label(), Code::Unavailable, Duration::ZERO);
-            return members_only().into_http();
+                .call(method.label(), status.code(), Duration::ZERO);
+            return status.into_http();
         };
         let mut response = self.run(request, connection, method).await;
         response.headers_mut().insert(MEMBER_HEADER, member);
@@ -345,13 +349,16 @@ impl Dispatcher {
         let mut request = request.map(bounded);
         let response = async {
             // A request is buffered completely, within its budget and timeout, before it waits for a permit.
-            let _permit = match method.work {
-                Work::Export => {
-                    request = buffered(request).await?;
-                    connection.long_read().await
+            let mut _permit = None;
+            if method.work == Work::Export {
+                request = buffered(request).await?;
+                match method.consistency {
+                    Consistency::Local => _permit = connection.long_read().await,
+                    Consistency::Linearizable => {
+                        request.extensions_mut().insert(DeferredLongRead);
+                    }
                 }
-                _ => None,
-            };
+            }
             match routes.call(request).await {
                 Ok(answer) => Ok(answer),
                 Err(never) => match never {},

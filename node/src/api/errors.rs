@@ -6,6 +6,7 @@
 use std::collections::HashMap;
 use std::time::Duration;
 
+use cairn_consensus::ReadBarrierError;
 use cairn_files::excerpt::excerpt;
 use cairn_ledger::data::state::StateError;
 use tonic::{Code, Status};
@@ -57,12 +58,16 @@ pub mod reason {
     pub const INDEX_NOT_READY: &str = "INDEX_NOT_READY";
     /// A stream ends because the node stops.
     pub const NODE_STOPPING: &str = "NODE_STOPPING";
-    /// A stream of checkpoints ends because the node gets no new ones.
+    /// The node is catching up after a start, or a stream of checkpoints ends because the node gets no new ones.
     pub const NODE_BEHIND: &str = "NODE_BEHIND";
     /// The members have removed this node, so it does not know the current state.
     pub const NODE_REMOVED: &str = "NODE_REMOVED";
-    /// The node's certificate is older than an HTTP request allows.
+    /// The node's certificate is older than the request allows.
     pub const OLD_ANSWER: &str = "OLD_ANSWER";
+    /// The node could not confirm that it has every certified write.
+    pub const READ_NOT_CONFIRMED: &str = "READ_NOT_CONFIRMED";
+    /// The node has queued an entry that it would now refuse, and another member may still have a copy.
+    pub const OUTCOME_UNKNOWN: &str = "OUTCOME_UNKNOWN";
     /// The node has reached its limit of calls or watchers.
     pub const OVERLOADED: &str = "OVERLOADED";
     /// The request did not arrive completely within the timeout.
@@ -261,6 +266,39 @@ pub fn members_only() -> Status {
     Failure::new(Code::Unavailable, reason::MEMBERS_ONLY, message).into()
 }
 
+/// A replica was asked for a register. The error is final, so that a client with no other address does not retry.
+pub fn no_registers() -> Status {
+    let message =
+        "this node is a read replica, and replicas do not serve registers; query a member's node";
+    Failure::new(Code::FailedPrecondition, reason::MEMBERS_ONLY, message).into()
+}
+
+/// A replica lacks a document, and the read is not local.
+pub fn absence_unconfirmed() -> Status {
+    let message = "this read replica does not have the document, and cannot confirm that it has every certified write; \
+                   query a member's node, or request a local read with the field \"local\"";
+    Failure::new(Code::Unavailable, reason::MEMBERS_ONLY, message).into()
+}
+
+/// The read barrier has failed.
+pub fn read_not_confirmed(cause: ReadBarrierError) -> Status {
+    let message = format!(
+        "this node cannot confirm that it has every certified write: {cause}; retry, use another node, or request a \
+         local read, which can miss recent writes, with the field \"local\""
+    );
+    Failure::new(Code::Unavailable, reason::READ_NOT_CONFIRMED, message)
+        .retry_in(Duration::from_secs(1))
+        .into()
+}
+
+/// The node has just started, and may lack blocks.
+pub fn starting() -> Status {
+    let message = "this node has just started, and is catching up with the ledger; retry, or use another node";
+    Failure::new(Code::Unavailable, reason::NODE_BEHIND, message)
+        .retry_in(Duration::from_secs(1))
+        .into()
+}
+
 /// No certified checkpoint to answer from.
 pub fn no_view() -> Status {
     let message =
@@ -284,6 +322,10 @@ mod tests {
             overloaded("busy"),
             withheld(),
             members_only(),
+            no_registers(),
+            absence_unconfirmed(),
+            read_not_confirmed(ReadBarrierError::TimedOut),
+            starting(),
             stopping(),
             behind(Duration::ZERO),
             no_view(),

@@ -1,7 +1,8 @@
 //! Decides whether this node may answer a read of the current state, such as a value or a health code's status.
 //!
-//! A removed node never may, because it receives no further blocks. Other nodes refuse only HTTP clients, which often
-//! read the JSON without verifying it. Clients of gRPC and gRPC-Web judge the certificate's age themselves.
+//! A removed node never may, because it receives no further blocks. Other nodes refuse if their certificate is older
+//! than the request allows, because many clients read a response without verifying it. Cairn's own clients allow any age,
+//! and judge the certificate themselves.
 //!
 //! Checkpoints, entries, blocks and receipts do not become false with time, so their handlers do not call this module.
 
@@ -15,28 +16,31 @@ use tonic::{Code, Request, Status};
 use super::errors::{Failure, invalid, reason};
 use crate::backend::Backend;
 
-/// The request header that replaces [`DEFAULT_MAX_AGE`].
-const HEADER: &str = "Cairn-Max-Age";
+/// The HTTP header, or the gRPC metadata, that replaces [`DEFAULT_MAX_AGE`].
+pub const MAX_AGE_HEADER: &str = "cairn-max-age";
 /// The same limit as in the client libraries. Members renew the certificate every 3 s.
 const DEFAULT_MAX_AGE: Duration = Duration::from_secs(30);
 
-/// The oldest certificate that an HTTP request accepts. It is an extension of the gRPC call that the request becomes.
+/// The oldest certificate that a request accepts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct MaxAge(Duration);
+struct MaxAge(Duration);
 
 impl MaxAge {
-    /// Reads the limit of an HTTP request: a number of seconds, or `any`.
-    pub fn from_headers(headers: &HeaderMap) -> Result<MaxAge, Status> {
-        let Some(value) = headers.get(HEADER) else {
+    /// Reads the limit of a request: a number of seconds, or `any`.
+    fn from_headers(headers: &HeaderMap) -> Result<MaxAge, Status> {
+        let Some(value) = headers.get(MAX_AGE_HEADER) else {
             return Ok(MaxAge(DEFAULT_MAX_AGE));
         };
         let limit = match value.to_str().unwrap_or_default() {
             "any" => Ok(Duration::MAX),
             seconds => seconds.parse().map(Duration::from_secs),
         };
-        limit
-            .map(MaxAge)
-            .map_err(|_| invalid(HEADER, "must be a whole number of seconds, or \"any\""))
+        limit.map(MaxAge).map_err(|_| {
+            invalid(
+                MAX_AGE_HEADER,
+                "must be a whole number of seconds, or \"any\"",
+            )
+        })
     }
 
     /// The comparison is two-sided, because a clock that is behind would hide a stale certificate.
@@ -48,7 +52,7 @@ impl MaxAge {
         let message = format!(
             "this node's newest certificate is {} s old, so the current state is unknown: the node is behind, the \
              ledger has no quorum, or the node's clock is wrong; use another node, or accept an older state with \
-             the header \"{HEADER}: SECONDS\" or \"{HEADER}: any\"",
+             the header \"{MAX_AGE_HEADER}: SECONDS\" or \"{MAX_AGE_HEADER}: any\"",
             age.as_secs()
         );
         let failure = Failure::new(Code::Unavailable, reason::OLD_ANSWER, message);
@@ -70,10 +74,8 @@ pub fn check_current<T>(
         );
         return Err(Failure::new(Code::Unavailable, reason::NODE_REMOVED, message).into());
     }
-    match request.extensions().get::<MaxAge>() {
-        Some(max_age) => max_age.check(checkpoint.latest_as_of_ms(), backend.now_ms()),
-        None => Ok(()),
-    }
+    let max_age = MaxAge::from_headers(request.metadata().as_ref())?;
+    max_age.check(checkpoint.latest_as_of_ms(), backend.now_ms())
 }
 
 #[cfg(test)]

@@ -7,6 +7,7 @@ use tonic::Status;
 use super::access::{ALL, ANYBODY, COPIERS, Callers, INSIDERS, OPERATOR, WRITERS};
 use super::limits::pools::Work::{self, Export, Read, Write};
 use super::limits::request_budget::Messages;
+use Consistency::{Linearizable, Local};
 use Nodes::{Any, Members};
 
 /// The label in metrics of all calls that are not Cairn's own methods.
@@ -23,6 +24,8 @@ pub struct Method {
     pub work: Work,
     /// Which nodes answer it.
     pub nodes: Nodes,
+    /// Whether it runs the read barrier.
+    pub consistency: Consistency,
     /// Whether the client streams.
     pub requests: Messages,
     /// Whether the node streams.
@@ -38,6 +41,16 @@ pub enum Nodes {
     Any,
 }
 
+/// Whether a method sees every write that was certified before the call.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Consistency {
+    /// It reads the current state of a register or a document. Its handler calls `Reader::linearizable`, which runs the
+    /// read barrier unless the request asks for a local read.
+    Linearizable,
+    /// It responds from what this node has.
+    Local,
+}
+
 /// What the answer to a call consists of.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Responses {
@@ -51,78 +64,78 @@ pub enum Responses {
 
 #[rustfmt::skip]
 static METHODS: &[Method] = &[
-    row("/cairn.v1.LedgerService/SubmitEntry",             WRITERS,  Write,  Members, Messages::One,  Responses::One),
-    row("/cairn.v1.LedgerService/CheckEntry",              WRITERS,  Write,  Members, Messages::One,  Responses::One),
-    row("/cairn.v1.LedgerService/SubmitEntries",           WRITERS,  Write,  Members, Messages::Many, Responses::Many),
-    row("/cairn.v1.LedgerService/GetEntryStatus",          ALL,      Read,   Members, Messages::One,  Responses::One),
-    row("/cairn.v1.LedgerService/GetGenesis",              ALL,      Read,   Any,     Messages::One,  Responses::One),
-    row("/cairn.v1.LedgerService/GetCheckpoint",           ALL,      Read,   Any,     Messages::One,  Responses::One),
-    row("/cairn.v1.LedgerService/GetEpochChanges",         ALL,      Read,   Any,     Messages::One,  Responses::One),
-    row("/cairn.v1.LedgerService/GetLeaderStatus",         ALL,      Read,   Any,     Messages::One,  Responses::One),
-    row("/cairn.v1.LedgerService/ListEquivocations",       ALL,      Export, Members, Messages::One,  Responses::One),
-    row("/cairn.v1.LedgerService/WatchCheckpoints",        ALL,      Read,   Any,     Messages::One,  Responses::Many),
-    row("/cairn.v1.LedgerService/GetEntry",                ALL,      Read,   Members, Messages::One,  Responses::One),
-    row("/cairn.v1.LedgerService/ListEntries",             ALL,      Export, Members, Messages::One,  Responses::One),
-    row("/cairn.v1.LedgerService/GetInclusionProof",       ALL,      Read,   Members, Messages::One,  Responses::One),
-    row("/cairn.v1.LedgerService/BatchGetInclusionProofs", ALL,      Export, Members, Messages::One,  Responses::One),
-    row("/cairn.v1.LedgerService/GetConsistencyProof",     ANYBODY,  Read,   Any,     Messages::One,  Responses::One),
-    row("/cairn.v1.LedgerService/GetConsistencyReceipt",   ALL,      Export, Any,     Messages::One,  Responses::One),
-    row("/cairn.v1.LedgerService/GetReceipt",              ALL,      Read,   Members, Messages::One,  Responses::One),
-    row("/cairn.v1.LedgerService/GetBlock",                ALL,      Export, Members, Messages::One,  Responses::One),
-    row("/cairn.v1.LedgerService/StreamBlocks",            ALL,      Export, Members, Messages::One,  Responses::Many),
-    row("/cairn.v1.LedgerService/GetMapProof",             ALL,      Read,   Any,     Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/SubmitEntry",             WRITERS,  Write,  Members, Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/CheckEntry",              WRITERS,  Write,  Members, Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/SubmitEntries",           WRITERS,  Write,  Members, Local,        Messages::Many, Responses::Many),
+    row("/cairn.v1.LedgerService/GetEntryStatus",          ALL,      Read,   Members, Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/GetGenesis",              ALL,      Read,   Any,     Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/GetCheckpoint",           ALL,      Read,   Any,     Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/GetEpochChanges",         ALL,      Read,   Any,     Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/GetLeaderStatus",         ALL,      Read,   Any,     Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/ListEquivocations",       ALL,      Export, Members, Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/WatchCheckpoints",        ALL,      Read,   Any,     Local,        Messages::One,  Responses::Many),
+    row("/cairn.v1.LedgerService/GetEntry",                ALL,      Read,   Members, Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/ListEntries",             ALL,      Export, Members, Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/GetInclusionProof",       ALL,      Read,   Members, Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/BatchGetInclusionProofs", ALL,      Export, Members, Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/GetConsistencyProof",     ANYBODY,  Read,   Any,     Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/GetConsistencyReceipt",   ALL,      Export, Any,     Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/GetReceipt",              ALL,      Read,   Members, Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/GetBlock",                ALL,      Export, Members, Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/StreamBlocks",            ALL,      Export, Members, Local,        Messages::One,  Responses::Many),
+    row("/cairn.v1.LedgerService/GetMapProof",             ALL,      Read,   Any,     Linearizable, Messages::One,  Responses::One),
 
-    row("/cairn.v1.IndexService/ListLeaves",               ALL,      Export, Members, Messages::One,  Responses::One),
-    row("/cairn.v1.IndexService/ListNames",                ALL,      Export, Members, Messages::One,  Responses::One),
-    row("/cairn.v1.IndexService/BatchGetEntries",          ALL,      Export, Members, Messages::One,  Responses::One),
+    row("/cairn.v1.IndexService/ListLeaves",               ALL,      Export, Members, Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.IndexService/ListNames",                ALL,      Export, Members, Linearizable, Messages::One,  Responses::One),
+    row("/cairn.v1.IndexService/BatchGetEntries",          ALL,      Export, Members, Local,        Messages::One,  Responses::One),
 
-    row("/cairn.v1.LotteryService/GetLottery",             ALL,      Read,   Any,     Messages::One,  Responses::One),
-    row("/cairn.v1.LotteryService/ListLotteries",          ALL,      Export, Members, Messages::One,  Responses::One),
-    row("/cairn.v1.LotteryService/GetApplicantProof",      ALL,      Read,   Members, Messages::One,  Responses::One),
-    row("/cairn.v1.LotteryService/ListResults",            ALL,      Export, Members, Messages::One,  Responses::One),
+    row("/cairn.v1.LotteryService/GetLottery",             ALL,      Read,   Any,     Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.LotteryService/ListLotteries",          ALL,      Export, Members, Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.LotteryService/GetApplicantProof",      ALL,      Read,   Members, Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.LotteryService/ListResults",            ALL,      Export, Members, Local,        Messages::One,  Responses::One),
 
-    row("/cairn.v1.CodeStatusService/GetStatus",           ALL,      Read,   Any,     Messages::One,  Responses::One),
-    row("/cairn.v1.CodeStatusService/BatchGetStatus",      ALL,      Export, Any,     Messages::One,  Responses::One),
+    row("/cairn.v1.CodeStatusService/GetStatus",           ALL,      Read,   Any,     Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.CodeStatusService/BatchGetStatus",      ALL,      Export, Any,     Local,        Messages::One,  Responses::One),
     // The history of a person's health code is not public.
-    row("/cairn.v1.CodeStatusService/GetHistory",          INSIDERS, Export, Members, Messages::One,  Responses::One),
-    row("/cairn.v1.CodeStatusService/ListOrders",          ALL,      Export, Members, Messages::One,  Responses::One),
+    row("/cairn.v1.CodeStatusService/GetHistory",          INSIDERS, Export, Members, Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.CodeStatusService/ListOrders",          ALL,      Export, Members, Local,        Messages::One,  Responses::One),
 
-    row("/cairn.v1.KvService/GetValue",                    ALL,      Read,   Members, Messages::One,  Responses::One),
-    row("/cairn.v1.KvService/ListVersions",                ALL,      Export, Members, Messages::One,  Responses::One),
-    row("/cairn.v1.KvService/BatchGetVersions",            ALL,      Export, Members, Messages::One,  Responses::One),
-    row("/cairn.v1.KvService/BatchGetValues",              ALL,      Export, Members, Messages::One,  Responses::One),
+    row("/cairn.v1.KvService/GetValue",                    ALL,      Read,   Members, Linearizable, Messages::One,  Responses::One),
+    row("/cairn.v1.KvService/ListVersions",                ALL,      Export, Members, Linearizable, Messages::One,  Responses::One),
+    row("/cairn.v1.KvService/BatchGetVersions",            ALL,      Export, Members, Linearizable, Messages::One,  Responses::One),
+    row("/cairn.v1.KvService/BatchGetValues",              ALL,      Export, Members, Linearizable, Messages::One,  Responses::One),
     // The request is signed by an author, which the method checks.
-    row("/cairn.v1.KvService/BatchGetOwnBodies",           ALL,      Export, Members, Messages::One,  Responses::One),
+    row("/cairn.v1.KvService/BatchGetOwnBodies",           ALL,      Export, Members, Local,        Messages::One,  Responses::One),
 
     // Each request is signed by an author, which the method checks. Reading is `Write` work, too, so that a
     // crowd of readers cannot block offices' access to their drafts.
-    row("/cairn.v1.InboxService/SendMessage",              WRITERS,  Write,  Members, Messages::One,  Responses::One),
-    row("/cairn.v1.InboxService/ListMessages",             WRITERS,  Write,  Members, Messages::One,  Responses::One),
-    row("/cairn.v1.InboxService/GetMessage",               WRITERS,  Write,  Members, Messages::One,  Responses::One),
+    row("/cairn.v1.InboxService/SendMessage",              WRITERS,  Write,  Members, Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.InboxService/ListMessages",             WRITERS,  Write,  Members, Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.InboxService/GetMessage",               WRITERS,  Write,  Members, Local,        Messages::One,  Responses::One),
 
-    row("/cairn.v1.AuditService/StreamState",              INSIDERS, Export, Members, Messages::One,  Responses::Many),
+    row("/cairn.v1.AuditService/StreamState",              INSIDERS, Export, Members, Local,        Messages::One,  Responses::Many),
 
-    row("/cairn.v1.ReplicaService/StreamMap",              COPIERS,  Read,   Any,     Messages::One,  Responses::Many),
+    row("/cairn.v1.ReplicaService/StreamMap",              COPIERS,  Read,   Any,     Local,        Messages::One,  Responses::Many),
 
-    row("/cairn.v1.AdminService/GetNodeStatus",            OPERATOR, Read,   Any,     Messages::One,  Responses::One),
-    row("/cairn.v1.AdminService/InitializeCluster",        OPERATOR, Read,   Members, Messages::One,  Responses::One),
-    row("/cairn.v1.AdminService/SetLogLevels",             OPERATOR, Read,   Any,     Messages::One,  Responses::One),
-    row("/cairn.v1.AdminService/SetSnapshotAside",         OPERATOR, Read,   Members, Messages::One,  Responses::One),
+    row("/cairn.v1.AdminService/GetNodeStatus",            OPERATOR, Read,   Any,     Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.AdminService/InitializeCluster",        OPERATOR, Read,   Members, Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.AdminService/SetLogLevels",             OPERATOR, Read,   Any,     Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.AdminService/SetSnapshotAside",         OPERATOR, Read,   Members, Local,        Messages::One,  Responses::One),
 
-    row("/cairn.v1.MaintenanceService/PurgeErased",        OPERATOR, Read,   Members, Messages::One,  Responses::One),
-    row("/cairn.v1.MaintenanceService/TransferLeadership", OPERATOR, Read,   Members, Messages::One,  Responses::One),
-    row("/cairn.v1.MaintenanceService/Compact",            OPERATOR, Read,   Members, Messages::One,  Responses::One),
+    row("/cairn.v1.MaintenanceService/PurgeErased",        OPERATOR, Read,   Members, Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.MaintenanceService/TransferLeadership", OPERATOR, Read,   Members, Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.MaintenanceService/Compact",            OPERATOR, Read,   Members, Local,        Messages::One,  Responses::One),
 
-    row("/cairn.v1.RecoveryService/Resume",                OPERATOR, Read,   Members, Messages::One,  Responses::One),
+    row("/cairn.v1.RecoveryService/Resume",                OPERATOR, Read,   Members, Local,        Messages::One,  Responses::One),
 
-    row("/cairn.v1.ReplicaAdminService/GetReplicaStatus",  OPERATOR, Read,   Any,     Messages::One,  Responses::One),
+    row("/cairn.v1.ReplicaAdminService/GetReplicaStatus",  OPERATOR, Read,   Any,     Local,        Messages::One,  Responses::One),
 
-    row("/grpc.health.v1.Health/Check",                    ALL,      Read,   Any,     Messages::One,  Responses::One),
-    row("/grpc.health.v1.Health/Watch",                    ALL,      Read,   Any,     Messages::One,  Responses::ManyWithPermit),
+    row("/grpc.health.v1.Health/Check",                    ALL,      Read,   Any,     Local,        Messages::One,  Responses::One),
+    row("/grpc.health.v1.Health/Watch",                    ALL,      Read,   Any,     Local,        Messages::One,  Responses::ManyWithPermit),
     row("/grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
-                                                           ALL,      Read,   Any,     Messages::Many, Responses::Many),
+                                                           ALL,      Read,   Any,     Local,        Messages::Many, Responses::Many),
     row("/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo",
-                                                           ALL,      Read,   Any,     Messages::Many, Responses::Many),
+                                                           ALL,      Read,   Any,     Local,        Messages::Many, Responses::Many),
 ];
 
 const fn row(
@@ -130,6 +143,7 @@ const fn row(
     callers: &'static [Callers],
     work: Work,
     nodes: Nodes,
+    consistency: Consistency,
     requests: Messages,
     responses: Responses,
 ) -> Method {
@@ -138,6 +152,7 @@ const fn row(
         callers,
         work,
         nodes,
+        consistency,
         requests,
         responses,
     }
@@ -197,7 +212,8 @@ mod tests {
             assert!(
                 in_memory.contains(&name)
                     || body.contains(" answer(")
-                    || body.contains("self.read("),
+                    || body.contains("self.read(")
+                    || body.contains("mapreads::read("),
                 "make the answer of {name} within disk_reads::answer"
             );
         }
@@ -236,6 +252,18 @@ mod tests {
                         ),
                         (method.client_streaming(), method.server_streaming()),
                         "{path}: whether requests and responses are streams"
+                    );
+                    let request = method.input_type().rsplit('.').next();
+                    let mut messages = file.message_type.iter();
+                    let request = messages.find(|message| Some(message.name()) == request);
+                    let fields = &request.unwrap().field;
+                    // A local read of the names specifies a tree size instead.
+                    let offers_local = fields.iter().any(|field| field.name() == "local")
+                        || method.name() == "ListNames";
+                    assert_eq!(
+                        row.consistency == Linearizable,
+                        offers_local,
+                        "{path}: a linearizable method needs the field `local`, and no other method has it"
                     );
                     declared += 1;
                 }

@@ -49,8 +49,8 @@ fn of_member(core: &Core) -> Option<String> {
         return Some("there is no certified checkpoint to serve reads from".to_owned());
     }
     match *core.lag().borrow() {
-        Lag::None => None,
-        Lag::Unknown => {
+        Lag::None if !*core.is_starting().borrow() => None,
+        Lag::None | Lag::Unknown => {
             let reason =
                 "this node has just started, and is comparing its blocks with the other members'";
             Some(reason.to_owned())
@@ -97,6 +97,7 @@ pub async fn follow_health(
 ) {
     let mut certified = backend.certified();
     let mut stopped = backend.stopped();
+    let mut is_starting = backend.is_starting();
     let mut member = backend.core().map(|core| (core.lag(), core.epochs()));
     let mut reported = false;
     loop {
@@ -126,6 +127,7 @@ pub async fn follow_health(
         tokio::select! {
             changed = certified.changed() => if changed.is_err() { return },
             changed = stopped.changed() => if changed.is_err() { return },
+            changed = is_starting.changed() => if changed.is_err() { return },
             changed = of_role => if changed.is_err() { return },
             () = tokio::time::sleep(POLL_INTERVAL) => {}
             () = stop.cancelled() => {}

@@ -108,6 +108,7 @@ pub async fn follow(mirror: &mut Mirror, sources: &[impl Source]) {
             (status.in_use, status.trouble) = (false, trouble);
         }
         if failed.is_multiple_of(sources.len()) {
+            replica.end_start();
             sleep(RETRY_DELAY).await;
         }
     }
@@ -188,6 +189,9 @@ impl Stream<'_> {
             };
             let view = self.mirror.replica.view();
             let is_recent = view.is_some_and(|view| age(view.checkpoint()) < STALE);
+            if is_recent {
+                self.mirror.replica.end_start();
+            }
             if received == Received::Newer {
                 self.caught_up |= is_recent || (is_first && request.after.is_none());
                 self.mirror.replica.progress().sources[self.index]

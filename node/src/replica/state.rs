@@ -24,6 +24,7 @@ pub struct Replica {
     view: Mutex<Option<Arc<View>>>,
     certified: watch::Sender<Option<Arc<CertifiedCheckpoint>>>,
     epochs: watch::Sender<Arc<Epochs>>,
+    is_starting: watch::Sender<bool>,
     stopped: StopSignal,
     progress: Mutex<Progress>,
 }
@@ -50,6 +51,7 @@ impl Replica {
             changes: MapChanges::default(),
             view: Mutex::default(),
             certified: watch::Sender::default(),
+            is_starting: watch::Sender::new(true),
             stopped: StopSignal::default(),
             progress: Mutex::new(Progress {
                 sources: sources.collect(),
@@ -74,6 +76,11 @@ impl Replica {
         self.epochs.borrow().clone()
     }
 
+    /// True from the start until one source has sent a recent certificate, or every source has failed.
+    pub fn is_starting(&self) -> watch::Receiver<bool> {
+        self.is_starting.subscribe()
+    }
+
     /// Why the replica stopped following. `None` while it follows.
     pub fn stopped(&self) -> watch::Receiver<Option<String>> {
         self.stopped.subscribe()
@@ -92,6 +99,9 @@ impl Replica {
         let Some(view) = self.view() else {
             return Some("this replica has no verified copy of the map yet".to_owned());
         };
+        if *self.is_starting.borrow() {
+            return Some("this replica has just started, and is catching up".to_owned());
+        }
         let age = age(view.checkpoint());
         (age > MAX_AGE).then(|| {
             let seconds = age.as_secs();
@@ -145,7 +155,12 @@ impl Replica {
         self.certified.send_replace(certified);
     }
 
+    pub(super) fn end_start(&self) {
+        self.is_starting.send_if_modified(std::mem::take);
+    }
+
     pub(super) fn stop(&self, cause: StopCause, reason: String) {
+        self.end_start();
         self.stopped.stop(cause, reason);
     }
 }

@@ -15,13 +15,16 @@ use tower::ServiceExt as _;
 
 use crate::fixture::{Cluster, author, eventually};
 
-const ANY_AGE: (&str, &str) = ("cairn-max-age", "any");
+pub const ANY_AGE: (&str, &str) = ("cairn-max-age", "any");
+
+/// The path below `/api/v1/`, and the body of a POST.
+pub type HttpRead = (String, Option<Value>);
 
 /// Sends a GET, or a POST if there is a body. Retries while a busy machine makes the node shed calls.
-async fn http(
+pub async fn http(
     cluster: &Cluster,
     id: u8,
-    (path, body): &(String, Option<Value>),
+    (path, body): &HttpRead,
     headers: &[(&str, &str)],
 ) -> Response<Value> {
     eventually(async || {
@@ -46,16 +49,16 @@ async fn http(
     .await
 }
 
-fn get(path: impl Into<String>) -> (String, Option<Value>) {
+pub fn get(path: impl Into<String>) -> HttpRead {
     (path.into(), None)
 }
 
-fn post(path: &str, body: Value) -> (String, Option<Value>) {
+pub fn post(path: &str, body: Value) -> HttpRead {
     (path.to_owned(), Some(body))
 }
 
 /// One request for each method that reads the current state.
-fn reads_of_current_state() -> Vec<(String, Option<Value>)> {
+fn reads_of_current_state() -> Vec<HttpRead> {
     let id = "ab".repeat(32);
     let reads = vec![
         get(format!("codes/{id}")),
@@ -66,6 +69,7 @@ fn reads_of_current_state() -> Vec<(String, Option<Value>)> {
         get(format!("kv/{id}/versions?name=licence")),
         post("kv", json!({ "name_hashes": [id] })),
         post("values", json!({ "name_hashes": [id] })),
+        post("names", json!({ "author": id })),
         get("lotteries"),
         get(format!("lotteries/{id}")),
         get(format!("lotteries/{id}/applicants/0")),
@@ -77,7 +81,7 @@ fn reads_of_current_state() -> Vec<(String, Option<Value>)> {
 }
 
 /// Reads that stay true, on a ledger that has recorded document 1.
-fn lasting_reads() -> Vec<(String, Option<Value>)> {
+fn lasting_reads() -> Vec<HttpRead> {
     let document = hex::encode(1_u32.to_be_bytes().repeat(8));
     vec![
         get("checkpoint"),
@@ -90,10 +94,17 @@ fn lasting_reads() -> Vec<(String, Option<Value>)> {
     ]
 }
 
-async fn code_status(cluster: &Cluster, id: u8) -> Result<(), Status> {
+/// Reads a status over gRPC.
+async fn code_status(cluster: &Cluster, id: u8, max_age: Option<&str>) -> Result<(), Status> {
     let mut codes = CodeStatusServiceClient::new(cluster.channel(id).await);
     let code = vec![0xab; 32].into();
-    codes.get_status(v1::GetStatusRequest { code }).await?;
+    let mut request = tonic::Request::new(v1::GetStatusRequest { code });
+    if let Some(max_age) = max_age {
+        request
+            .metadata_mut()
+            .insert("cairn-max-age", max_age.parse().unwrap());
+    }
+    codes.get_status(request).await?;
     Ok(())
 }
 
@@ -179,7 +190,7 @@ async fn a_removed_node_serves_its_log_but_no_current_state() {
         assert_eq!(response.status(), 503, "{read:?}");
         assert_eq!(response.body()["reason"], "NODE_REMOVED", "{read:?}");
     }
-    let refused = code_status(&cluster, 4).await.unwrap_err();
+    let refused = code_status(&cluster, 4, Some("any")).await.unwrap_err();
     assert_eq!(refused.code(), Code::Unavailable);
     for read in lasting_reads() {
         assert_eq!(
@@ -188,11 +199,11 @@ async fn a_removed_node_serves_its_log_but_no_current_state() {
             "{read:?}"
         );
     }
-    code_status(&cluster, 1).await.unwrap();
+    code_status(&cluster, 1, None).await.unwrap();
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
-async fn http_reads_of_the_current_state_need_a_recent_certificate_or_the_header() {
+async fn reads_of_the_current_state_need_a_recent_certificate_or_the_header() {
     let mut cluster = Cluster::with_threshold(4);
     cluster.serve_replicas();
     cluster.form().await;
@@ -218,7 +229,14 @@ async fn http_reads_of_the_current_state_need_a_recent_certificate_or_the_header
         assert_eq!(refused.headers()["vary"], "accept, cairn-max-age");
         let allowed = http(&cluster, id, &code, &[("cairn-max-age", "3600")]).await;
         assert_eq!(allowed.body()["effective_status"], "never-issued");
-        code_status(&cluster, id).await.unwrap();
+        let refused = code_status(&cluster, id, None).await.unwrap_err();
+        assert_eq!(
+            refused.get_details_error_info().unwrap().reason,
+            "OLD_ANSWER"
+        );
+        for max_age in ["3600", "any"] {
+            code_status(&cluster, id, Some(max_age)).await.unwrap();
+        }
     }
     for read in reads_of_current_state() {
         let refused = http(&cluster, 1, &read, &[]).await;

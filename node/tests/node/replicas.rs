@@ -2,6 +2,7 @@
 
 use std::fs;
 use std::io::{Read as _, Write as _};
+use std::net::SocketAddr;
 use std::path::Path;
 
 use bytes::Bytes;
@@ -12,6 +13,7 @@ use cairn_proto::v1::lottery_service_client::LotteryServiceClient;
 use cairn_proto::v1::replica_service_client::ReplicaServiceClient;
 use cairn_proto::v1::{self, EntryKind};
 use prost::Message as _;
+use tokio::sync::{mpsc, watch};
 use tonic::Code;
 use tonic_types::StatusExt as _;
 
@@ -305,4 +307,57 @@ async fn the_certificate_of_the_replicas_listener_is_checked_and_has_a_metric() 
             "{metrics}"
         );
     }
+}
+
+/// Passes connections on to `target`. When `forget` changes, the open connections go silent, but stay open. The receiver
+/// reports each such connection that its client has closed.
+async fn forgetful_proxy(
+    target: SocketAddr,
+    forget: &watch::Sender<()>,
+) -> (SocketAddr, mpsc::Receiver<()>) {
+    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let address = listener.local_addr().unwrap();
+    let (closed, closes) = mpsc::channel(1);
+    let forget = forget.clone();
+    tokio::spawn(async move {
+        while let Ok((mut client, _)) = listener.accept().await {
+            let mut forgotten = forget.subscribe();
+            let closed = closed.clone();
+            tokio::spawn(async move {
+                let mut server = tokio::net::TcpStream::connect(target).await?;
+                tokio::select! {
+                    copied = tokio::io::copy_bidirectional(&mut client, &mut server) => return copied.map(drop),
+                    _ = forgotten.changed() => {}
+                }
+                let drained = tokio::io::copy(&mut client, &mut tokio::io::sink()).await;
+                let _ = closed.send(()).await;
+                drained.map(drop)
+            });
+        }
+    });
+    (address, closes)
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn a_replica_replaces_a_connection_that_has_gone_silent() {
+    let mut cluster = Cluster::new();
+    cluster.serve_replicas();
+    cluster.form().await;
+    let replica = cluster.replica(&[1]).await;
+    cluster.stop(replica).await;
+    let source = cluster.ports(1).replicas();
+    let forget = watch::Sender::new(());
+    let (proxy, mut closes) = forgetful_proxy(source, &forget).await;
+    let path = cluster.folder(replica).join("node.toml");
+    let settings = std::fs::read_to_string(&path).unwrap();
+    let settings = settings.replace(&source.to_string(), &proxy.to_string());
+    std::fs::write(&path, settings).unwrap();
+    cluster.start(replica).await;
+    let first = cluster.certified(1, cluster.evidence(1)).await;
+    cluster.copied(replica, first.height).await;
+
+    forget.send_replace(());
+    let second = cluster.certified(1, cluster.evidence(2)).await;
+    cluster.copied(replica, second.height).await;
+    closes.recv().await.unwrap();
 }

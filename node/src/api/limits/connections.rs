@@ -11,7 +11,7 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
 use prometheus_client::metrics::gauge::Gauge;
-use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, SemaphorePermit};
+use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore};
 use tokio_util::sync::CancellationToken;
 use tonic::codegen::http::HeaderMap;
 use tonic::{Request, Status};
@@ -88,6 +88,11 @@ struct State {
     /// Whether it uses TLS, or comes from this machine.
     is_private: AtomicBool,
 }
+
+/// Marks a call that takes its permit for a long read only after the read barrier. Otherwise a few reads that wait for
+/// the other members would hold up all long reads of their address.
+#[derive(Debug, Clone, Copy)]
+pub struct DeferredLongRead;
 
 impl Connection {
     /// A connection that shares its limits with no other.
@@ -170,12 +175,12 @@ impl Connection {
     }
 
     /// Waits until the call may begin a long read. The permit is held while the answer is computed.
-    pub async fn long_read(&self) -> Option<SemaphorePermit<'_>> {
+    pub async fn long_read(&self) -> Option<OwnedSemaphorePermit> {
         // On a proxy's connection, a client that reads slowly would hold up the others.
         if let Some(place) = self.2.as_ref().filter(|_| self.0.forwarded.is_none()) {
             place.begin_long_read().await;
         }
-        self.limits().exports.acquire().await.ok()
+        self.limits().exports.clone().acquire_owned().await.ok()
     }
 
     /// A slot for a long-lived stream.

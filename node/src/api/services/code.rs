@@ -13,7 +13,6 @@ use super::disk_reads::answer;
 use super::reader::{Reader, hash, page_size, proven};
 use crate::api::audit_log::RestrictedAccess;
 use crate::api::errors::{invalid, unreadable};
-use crate::api::freshness::check_current;
 use crate::backend::Backend;
 
 /// Codes in one batch: a thousand proofs are about 1.3 MB.
@@ -47,7 +46,7 @@ impl CodeStatusService for CodeApi {
     ) -> Result<Response<v1::GetStatusResponse>, Status> {
         let code = request.get_ref().code.clone();
         hash("code", &code)?;
-        let reader = Reader::current(&self.backend, &request)?;
+        let reader = Reader::current(&self.backend, &request).await?;
         answer(move || {
             let receipt = reader.map_receipt(NAMESPACE, code.clone())?;
             Ok(v1::GetStatusResponse {
@@ -69,7 +68,7 @@ impl CodeStatusService for CodeApi {
                 format!("must have at most {MAX_CODES} items"),
             ));
         }
-        let reader = Reader::current(&self.backend, &request)?;
+        let reader = Reader::current(&self.backend, &request).await?;
         let key = |code: &bytes::Bytes| hash("codes", code).map(|_| map_key(NAMESPACE, code));
         let keys: Vec<_> = codes.iter().map(key).collect::<Result<_, _>>()?;
         answer(move || {
@@ -87,7 +86,7 @@ impl CodeStatusService for CodeApi {
     ) -> Result<Response<v1::GetHistoryResponse>, Status> {
         let id = hash("code", &request.get_ref().code)?;
         let size = page_size(request.get_ref().page_size, 100, MAX_STATES)?;
-        let reader = Reader::current(&self.backend, &request)?;
+        let reader = Reader::current(&self.backend, &request).await?;
         self.restricted
             .read(&request, format_args!("the history of code {id}"))?;
         let request = request.into_inner();
@@ -121,11 +120,10 @@ impl CodeStatusService for CodeApi {
             to_ms,
         } = request.get_ref().clone();
         hash("authority", &authority)?;
-        let reader = Reader::newest(&self.backend)?;
-        let checkpoint = reader.view.checkpoint();
-        let has_ended = to_ms != 0 && to_ms <= checkpoint.latest_as_of_ms();
+        let mut reader = Reader::newest(&self.backend)?;
+        let has_ended = to_ms != 0 && to_ms <= reader.view.checkpoint().latest_as_of_ms();
         if !has_ended {
-            check_current(&self.backend, checkpoint, &request)?;
+            reader = Reader::current(&self.backend, &request).await?;
         }
         let to_ms = match to_ms {
             // One past the block's time, to include the acts of the newest block.

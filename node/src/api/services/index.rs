@@ -10,7 +10,7 @@ use cairn_proto::v1::index_service_server::IndexService;
 use tonic::{Code, Request, Response, Status};
 
 use super::ledger::entries;
-use super::reader::{Reader, hash};
+use super::reader::{ReadOptions, Reader, hash};
 use crate::api::audit_log::RestrictedAccess;
 use crate::api::errors::{Failure, invalid, reason};
 use crate::backend::Backend;
@@ -99,9 +99,14 @@ impl IndexService for IndexApi {
         &self,
         request: Request<v1::ListNamesRequest>,
     ) -> Result<Response<v1::ListNamesResponse>, Status> {
+        hash("author", &request.get_ref().author)?;
+        let options = ReadOptions {
+            min_tree_size: request.get_ref().tree_size,
+            // The names up to a given size never change.
+            local: request.get_ref().tree_size > 0,
+        };
+        let reader = Reader::linearizable(&self.backend, &request, options).await?;
         let request = request.into_inner();
-        hash("author", &request.author)?;
-        let reader = Reader::newest(&self.backend)?;
         let size = searched_size(&reader, request.tree_size)?;
         let response = self
             .index

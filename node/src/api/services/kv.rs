@@ -17,7 +17,7 @@ use tonic::{Code, Request, Response, Status};
 
 use super::disk_reads::answer;
 use super::inbox;
-use super::reader::{Reader, hash};
+use super::reader::{ReadOptions, Reader, hash};
 use crate::api::audit_log::{AuditLog, RestrictedAccess};
 use crate::api::errors::{self, Failure, invalid, reason};
 use crate::api::limits::connections::Connection;
@@ -76,14 +76,14 @@ impl KvApi {
         &self,
         request: &Request<R>,
         (author, name): (&[u8], &str),
-        min_tree_size: u64,
+        options: ReadOptions,
         read: impl Fn(Source<'_>, &Hash) -> Result<T, StateError> + Send + 'static,
     ) -> Result<Response<T>, Status> {
         hash("author", author)?;
         check_name(name)
             .map_err(|why| Failure::new(Code::InvalidArgument, reason::FIELD_INVALID, why))?;
         let key = name_hash(author, name);
-        let reader = Reader::current_reaching(&self.backend, request, min_tree_size).await?;
+        let reader = Reader::linearizable(&self.backend, request, options).await?;
         self.restricted
             .read(request, format_args!("the values under {key}"))?;
         let bodies = self.restricted.bodies();
@@ -102,11 +102,15 @@ impl KvService for KvApi {
             author,
             name,
             min_tree_size,
+            local,
         } = asked.clone();
         self.read(
             &request,
             (&asked.author, &asked.name),
-            min_tree_size,
+            ReadOptions {
+                min_tree_size,
+                local,
+            },
             move |source, _| {
                 let proof = source.proof(author.clone(), name.clone(), 1)?;
                 Ok(v1::GetValueResponse { proof: Some(proof) })
@@ -125,11 +129,17 @@ impl KvService for KvApi {
             name,
             from_version,
             min_tree_size,
+            local,
         } = asked.clone();
+        let options = ReadOptions {
+            min_tree_size,
+            // Earlier versions never change.
+            local: local || from_version > 0,
+        };
         let read = self.read(
             &request,
             (&asked.author, &asked.name),
-            min_tree_size,
+            options,
             move |source, key| {
                 let mut answer = v1::ListVersionsResponse::default();
                 match from_version {
@@ -163,10 +173,13 @@ impl KvService for KvApi {
         &self,
         request: Request<v1::BatchGetVersionsRequest>,
     ) -> Result<Response<v1::BatchGetVersionsResponse>, Status> {
-        let keys = latest_keys(&name_hashes(&request.get_ref().name_hashes)?);
-        let reader =
-            Reader::current_reaching(&self.backend, &request, request.get_ref().min_tree_size)
-                .await?;
+        let message = request.get_ref();
+        let keys = latest_keys(&name_hashes(&message.name_hashes)?);
+        let options = ReadOptions {
+            min_tree_size: message.min_tree_size,
+            local: message.local,
+        };
+        let reader = Reader::linearizable(&self.backend, &request, options).await?;
         answer(move || {
             Ok(v1::BatchGetVersionsResponse {
                 proofs: reader.map_proofs(&keys)?,
@@ -183,9 +196,13 @@ impl KvService for KvApi {
         let message = request.get_ref();
         let names = name_hashes(&message.name_hashes)?;
         let named = fmt::from_fn(|f| names.iter().try_for_each(|name| write!(f, " {name}")));
-        let min_tree_size = message.min_tree_size.max(message.at_tree_size);
         let at_tree_size = Some(message.at_tree_size).filter(|size| *size > 0);
-        let reader = Reader::current_reaching(&self.backend, &request, min_tree_size).await?;
+        let options = ReadOptions {
+            min_tree_size: message.min_tree_size.max(message.at_tree_size),
+            // The state at a given size never changes.
+            local: message.local || at_tree_size.is_some(),
+        };
+        let reader = Reader::linearizable(&self.backend, &request, options).await?;
         self.restricted
             .read(&request, format!("the latest values under{named}"))?;
         let bodies = self.restricted.bodies();

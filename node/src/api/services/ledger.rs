@@ -7,7 +7,6 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use cairn_consensus::Core;
-use cairn_ledger::apps::evidence;
 use cairn_ledger::apps::health_codes::code::rewrite;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::data::map;
@@ -29,12 +28,12 @@ use tonic::{Code, Request, Response, Status, Streaming};
 use super::answers::Answers;
 use super::blocks::{self, Blocks};
 use super::disk_reads::answer;
+use super::map_reads::{self, MapRead};
 use super::reader::{ByteBudget, MAX_CHANGES_BYTES, MAX_LIST_BYTES, Page, Reader, hash, page_size};
 use super::submit::Submission;
 use super::{consistency, equivocations};
 use crate::api::audit_log::RestrictedAccess;
 use crate::api::errors::{self, Failure, invalid, not_found, reason};
-use crate::api::freshness::check_current;
 use crate::api::limits::address::ADDRESS_REPLAYS;
 use crate::api::limits::connections::Connection;
 use crate::api::readiness::other_nodes_hint;
@@ -624,11 +623,7 @@ impl LedgerService for LedgerApi {
         &self,
         request: Request<v1::GetMapProofRequest>,
     ) -> Result<Response<v1::GetMapProofResponse>, Status> {
-        let v1::GetMapProofRequest {
-            namespace,
-            key,
-            min_tree_size,
-        } = request.get_ref();
+        let v1::GetMapProofRequest { namespace, key, .. } = request.get_ref();
         map_keys::check(namespace, key).map_err(|error| match error {
             KeyError::Namespace(_) => invalid("namespace", error),
             KeyError::Length { .. } => hash("key", key)
@@ -638,19 +633,7 @@ impl LedgerService for LedgerApi {
         if key.len() > MAX_KEY {
             return Err(invalid("key", format!("has more than {MAX_KEY} bytes")));
         }
-        let reader = Reader::reaching(&self.backend, *min_tree_size).await?;
-        let freshness = check_current(&self.backend, reader.view.checkpoint(), &request);
-        let edition = reader.header().rules_version;
-        let asked = request.get_ref().clone();
-        let receipt = answer(move || reader.map_receipt(&asked.namespace, asked.key.clone()));
-        let receipt = receipt.await?.into_inner();
-        // The record of a document never changes, so only its absence can become false.
-        let has_value = |proof: &v1::MapProof| !proof.value.is_empty();
-        let is_recorded_document =
-            namespace == evidence::NAMESPACE && receipt.proof.as_ref().is_some_and(has_value);
-        if !is_recorded_document {
-            freshness?;
-        }
+        let MapRead { receipt, edition } = map_reads::read(&self.backend, &request).await?;
         // A proof of absence has only hashes of its neighbour, so nothing else needs withholding.
         let is_pending =
             |proof: &v1::MapProof| rewrite::is_pending(edition, namespace, &proof.value);

@@ -42,7 +42,7 @@ impl LotteryService for LotteryApi {
     ) -> Result<Response<v1::GetLotteryResponse>, Status> {
         let id = request.get_ref().lottery_id.clone();
         hash("lottery_id", &id)?;
-        let reader = Reader::current(&self.backend, &request)?;
+        let reader = Reader::current(&self.backend, &request).await?;
         answer(move || {
             let receipt = reader.map_receipt(NAMESPACE, id.clone())?;
             // Unset if the lottery does not exist, which the receipt then proves.
@@ -59,7 +59,7 @@ impl LotteryService for LotteryApi {
         request: Request<v1::ListLotteriesRequest>,
     ) -> Result<Response<v1::ListLotteriesResponse>, Status> {
         let size = page_size(request.get_ref().page_size, 20, MAX_LOTTERIES)?;
-        let reader = Reader::current(&self.backend, &request)?;
+        let reader = Reader::current(&self.backend, &request).await?;
         let request = request.into_inner();
         let page = Page::from_token(&request.page_token, reader.header().tree_size)?;
         let state = &*reader.view;
@@ -92,7 +92,7 @@ impl LotteryService for LotteryApi {
         request: Request<v1::GetApplicantProofRequest>,
     ) -> Result<Response<v1::GetApplicantProofResponse>, Status> {
         let id = hash("lottery_id", &request.get_ref().lottery_id)?;
-        let reader = Reader::current(&self.backend, &request)?;
+        let reader = Reader::current(&self.backend, &request).await?;
         let request = request.into_inner();
         answer(move || {
             let in_map = |key: &Hash| reader.view.prove(key);
@@ -121,7 +121,7 @@ impl LotteryService for LotteryApi {
     ) -> Result<Response<v1::ListResultsResponse>, Status> {
         let id = hash("lottery_id", &request.get_ref().lottery_id)?;
         let size = page_size(request.get_ref().page_size, 1_000, MAX_SERIALS)?;
-        let reader = Reader::current(&self.backend, &request)?;
+        let reader = Reader::current(&self.backend, &request).await?;
         let request = request.into_inner();
         let page = Page::from_token(&request.page_token, reader.header().tree_size)?;
         let state = &*reader.view;

@@ -1,7 +1,7 @@
 //! The gRPC services: they turn requests into calls of consensus and reads of the certified state.
 //!
 //! - `ledger`: entries, receipts and proofs, with `submit` for writes, `blocks` for streams,
-//!   `consistency` and `equivocations`.
+//!   `map_reads`, `consistency` and `equivocations`.
 //! - `lottery`, `code`, `kv`: reads of lotteries, health codes and registers; `index`: searches of entries.
 //! - `replica`: the map and its changes, for replicas; `audit`: the whole state, for auditors.
 //! - `admin`, `replica_admin`: the operator's calls, on a member and on a replica.
@@ -23,6 +23,7 @@ pub mod index;
 pub mod kv;
 pub mod ledger;
 pub mod lottery;
+mod map_reads;
 mod reader;
 pub mod replica;
 pub mod replica_admin;

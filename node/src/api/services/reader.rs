@@ -8,16 +8,19 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use cairn_ledger::data::map;
+use cairn_ledger::edition::LINEARIZABLE_READS;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::governance::epochs::Epochs;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use cairn_storage::View;
 use prost::Message as _;
+use tokio::sync::OwnedSemaphorePermit;
 use tonic::{Code, Request, Status};
 
 use crate::api::errors::{self, Failure, invalid, reason};
 use crate::api::freshness::check_current;
+use crate::api::limits::connections::{Connection, DeferredLongRead};
 use crate::backend::{Backend, Views};
 
 /// The space for lists in an answer. gRPC clients accept 4 MiB by default.
@@ -26,6 +29,8 @@ pub const MAX_LIST_BYTES: usize = 3 << 20;
 pub const MAX_CHANGES_BYTES: usize = 512 << 10;
 /// How long a read waits for the log size that it needs. A busy leader makes a checkpoint every 250 ms.
 const SIZE_WAIT: Duration = Duration::from_secs(1);
+/// How long a read waits for a node that is starting. After a short stop, the node catches up sooner than that.
+const START_WAIT: Duration = Duration::from_secs(1);
 /// Tag and length of an item, or of an entry and its outcome.
 const ITEM_HEAD: usize = 8;
 
@@ -63,6 +68,16 @@ pub struct Reader {
     pub view: Arc<View>,
     /// The member sets, at least up to the view's epoch.
     epochs: Arc<Epochs>,
+    /// The permit of a [`DeferredLongRead`].
+    _long_read: Option<OwnedSemaphorePermit>,
+}
+
+/// What a request says about the state that it needs.
+#[derive(Debug, Clone, Copy)]
+pub struct ReadOptions {
+    pub min_tree_size: u64,
+    /// Whether the read skips the barrier.
+    pub local: bool,
 }
 
 impl Reader {
@@ -71,14 +86,53 @@ impl Reader {
         let view = node.view().ok_or_else(errors::no_view)?;
         // Read after the view, because the members who certified it are known by then.
         let epochs = node.known_epochs();
-        Ok(Reader { view, epochs })
+        Ok(Reader {
+            view,
+            epochs,
+            _long_read: None,
+        })
     }
 
-    /// The newest certified view, for a read of the current state. Fails if the view is stale: see `freshness`.
-    pub fn current<T>(backend: &Backend, request: &Request<T>) -> Result<Reader, Status> {
-        let reader = Reader::newest(backend)?;
-        check_current(backend, reader.view.checkpoint(), request)?;
-        Ok(reader)
+    /// The newest certified view, for a local read of the current state. Fails while the node is starting, and if the
+    /// view is stale: see `freshness`.
+    pub async fn current<T>(backend: &Backend, request: &Request<T>) -> Result<Reader, Status> {
+        Reader::current_reaching(backend, request, 0).await
+    }
+
+    /// The view for a read of a register or a document. It has every write that was certified before this call, unless
+    /// the request asks for a local read. A failed barrier never leads to a local read.
+    pub async fn linearizable<T>(
+        backend: &Backend,
+        request: &Request<T>,
+        options: ReadOptions,
+    ) -> Result<Reader, Status> {
+        let reader = Reader::current_reaching(backend, request, options.min_tree_size).await?;
+        let is_long = request.extensions().get::<DeferredLongRead>().is_some();
+        if options.local && !is_long {
+            return Ok(reader);
+        }
+        let edition = reader.header().rules_version;
+        // A view that is held keeps erased bodies on the disk.
+        drop(reader);
+        match backend {
+            _ if options.local => {}
+            Backend::Member(core) => core
+                .read_barrier()
+                .await
+                .map_err(errors::read_not_confirmed)?,
+            Backend::Replica(_) if LINEARIZABLE_READS.is_in(edition) => {
+                return Err(errors::no_registers());
+            }
+            Backend::Replica(_) => {}
+        }
+        let mut permit = None;
+        if is_long {
+            permit = Connection::of(request)?.long_read().await;
+        }
+        Ok(Reader {
+            _long_read: permit,
+            ..Reader::newest(backend)?
+        })
     }
 
     /// The newest certified view, which must have at least `min_tree_size` leaves. A client that has just written is
@@ -103,11 +157,19 @@ impl Reader {
     }
 
     /// Like [`Reader::current`], for a view that [reaches](Reader::reaching) `min_tree_size`.
-    pub async fn current_reaching<T>(
+    async fn current_reaching<T>(
         backend: &Backend,
         request: &Request<T>,
         min_tree_size: u64,
     ) -> Result<Reader, Status> {
+        let mut is_starting = backend.is_starting();
+        if *is_starting.borrow() {
+            backend.view().ok_or_else(errors::no_view)?;
+            let started = is_starting.wait_for(|is_starting| !is_starting);
+            if !matches!(tokio::time::timeout(START_WAIT, started).await, Ok(Ok(_))) {
+                return Err(errors::starting());
+            }
+        }
         let reader = Reader::reaching(backend, min_tree_size).await?;
         check_current(backend, reader.view.checkpoint(), request)?;
         Ok(reader)

@@ -1,20 +1,18 @@
-//! Submitting entries: checks, the leader's queue, and waiting for the outcome.
+//! Submitting entries: the limits of a listener, the details of rejections, and the errors for clients.
 //!
-//! A rejection by a rule is an error of a single call, and a status on a stream. An entry that is
-//! still pending at the deadline is a normal response. Entries of one stream are queued in
-//! order, with a limited number and size in progress. What makes an entry valid is defined in
-//! `cairn_ledger::data::admission` and `apply`.
+//! [`Core`] decides how a submission ends. A call succeeds, and a stream sends a response, only if the entry has reached
+//! the awaited state. A rejection by a rule is an error of a single call, and a status on a stream. Entries of one
+//! stream are queued in order, with a limited number and size in progress.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use cairn_consensus::{Core, Quorum, SubmitRejected};
+use cairn_consensus::{Core, EntryReport, NotAdmitted, SubmitOutcome, SubmitRejected};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::data::admission::{self, AdmissionError, Admitted};
-use cairn_ledger::data::disclosure::is_in_lottery_record;
+use cairn_ledger::data::admission::Admitted;
 use cairn_ledger::data::state::{StateError, StateRead};
-use cairn_ledger::engine::apply::{self, DryRun};
+use cairn_ledger::engine::apply::{self, DryRun, Rejection};
 use cairn_ledger::engine::kinds;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::runtime::allowance::HOUR_MS;
@@ -51,8 +49,8 @@ const STREAM_BYTES: usize = 1 << 20;
 /// accepted yet do not count.
 const MAX_WRITERS: usize = 512;
 const MAX_WAITING: usize = 4_096;
-/// Pause before a full queue is tried again for a stream. The client notices it as back-pressure.
-const QUEUE_FULL_DELAY: Duration = Duration::from_millis(20);
+/// How long a client should wait before it submits an entry again.
+const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// The most bytes of a rejection's detail that the error's message repeats. Errors travel in headers, which some
 /// proxies limit to 4 KiB.
 const MAX_MESSAGE_DETAIL: usize = 300;
@@ -80,55 +78,70 @@ impl Submission {
         }
     }
 
-    /// Admits and queues one entry, and waits for its status. Fails if a rule rejects the entry.
+    /// Admits and queues one entry. Succeeds only if the entry is accepted, and has reached the awaited state.
     pub async fn submit(
         &self,
         entry: Bytes,
         wait_for: v1::WaitFor,
         metadata: &MetadataMap,
     ) -> Result<v1::EntryStatus, Status> {
-        let deadline = Instant::now() + wait_time(metadata);
-        let entry = self.admit(entry)?;
+        let entry = self.admit(&entry)?;
         let permit = self.waiting.try_acquire();
-        let _permit = permit.map_err(|_| overloaded("too many entries are pending"))?;
-        self.queue(&entry, wait_for).await?;
-        let status = self.status_at(&entry, wait_for, deadline).await?;
-        if status.state() != v1::EntryState::Rejected {
-            return Ok(status);
+        let wait = if permit.is_ok() {
+            wait_time(metadata)
+        } else if self.core.is_recorded(&entry.id).map_err(errors::state)? {
+            Duration::ZERO
+        } else {
+            return Err(overloaded("too many entries are pending"));
+        };
+        let deadline = Instant::now() + wait;
+        let outcome = self.core.submit_and_wait(&entry, wait_for, deadline).await;
+        let outcome = outcome.map_err(errors::state)?;
+        let status = self.status(&entry, outcome, deadline).await?;
+        if status.state() == v1::EntryState::Rejected {
+            return Err(rejected_by_rule(&status));
         }
-        let is_awaited_state = wait_for == v1::WaitFor::Committed
-            || self.wait_for_certificate(status.height, deadline).await;
-        Err(rejected_by_rule(&status, is_awaited_state))
-    }
-
-    /// Whether the block at `height` is certified by `deadline`.
-    async fn wait_for_certificate(&self, height: u64, deadline: Instant) -> bool {
-        let mut certified = self.core.certified();
-        let covered = certified.wait_for(|newest| {
-            newest
-                .as_ref()
-                .is_some_and(|newest| newest.header().height >= height)
-        });
-        matches!(timeout_at(deadline, covered).await, Ok(Ok(_)))
+        Ok(status)
     }
 
     /// Dry run: checks an entry against the rules and the current state. This may read much, so it
     /// runs on another thread, with the same limit as waiting for outcomes. Fails if this node cannot
     /// know the result, because clients submit what passes, and a recorded rejection is final.
+    ///
+    /// The result for a recorded entry is its outcome.
     pub async fn check(&self, entry: Bytes) -> Result<DryRun, Status> {
         // Without a view, the state may be the genesis of an old ledger, so even signers are unknown.
         if self.core.view().is_none() {
             return Err(errors::no_view());
         }
-        let entry = self.admit(entry)?;
+        let entry = self.admit(&entry)?;
         let permit = self.waiting.try_acquire();
         let _permit = permit.map_err(|_| overloaded("too many entries are pending"))?;
         // The next block follows the applied state, which is far past the view while nothing is certified.
         let state = Arc::new(self.core.applied_state().map_err(errors::state)?);
-        let dry_run = self.dry_run_on(state, &entry).await;
-        dry_run
-            .map_err(errors::state)?
-            .ok_or_else(errors::check_failed)
+        // Read after the state, so that the dry run never finds the entry in conflict with itself.
+        let status = self.core.entry_status(&entry.id).map_err(errors::state)?;
+        match status.state() {
+            v1::EntryState::Committed | v1::EntryState::Certified => Ok(DryRun::default()),
+            v1::EntryState::Rejected => {
+                let deadline = Instant::now() + DEFAULT_WAIT;
+                let detail = self.detail(&status, &entry, None, deadline).await;
+                let rejection = Rejection {
+                    reason: status.reason(),
+                    detail: detail.map_err(errors::state)?,
+                };
+                Ok(DryRun {
+                    rejection: Some(rejection),
+                    awaited: Vec::new(),
+                })
+            }
+            _ => {
+                let dry_run = self.dry_run_on(state, &entry).await;
+                dry_run
+                    .map_err(errors::state)?
+                    .ok_or_else(errors::check_failed)
+            }
+        }
     }
 
     /// `None`: there is no result, because the node shuts down or a rule has panicked.
@@ -142,21 +155,46 @@ impl Submission {
         tokio::task::spawn_blocking(run).await.ok().transpose()
     }
 
-    async fn queue(&self, entry: &Admitted, wait_for: v1::WaitFor) -> Result<(), Status> {
-        let answers = self.core.submit(vec![entry.clone()], wait_for).await;
-        let answer = answers.into_iter().next().unwrap_or(Ok(()));
-        let Err(rejected) = answer else { return Ok(()) };
+    /// The status of an entry that has reached the awaited state. Every other outcome is an error.
+    async fn status(
+        &self,
+        entry: &Admitted,
+        outcome: SubmitOutcome,
+        deadline: Instant,
+    ) -> Result<v1::EntryStatus, Status> {
+        let with_detail = async |report: EntryReport| {
+            let detail = self.detail(&report.status, entry, report.details, deadline);
+            let detail = detail.await.map_err(errors::state)?;
+            Ok::<_, Status>(v1::EntryStatus {
+                detail,
+                ..report.status
+            })
+        };
+        match outcome {
+            SubmitOutcome::Reached(report) => with_detail(report).await,
+            SubmitOutcome::NotReached(report) => Err(not_reached(&with_detail(report).await?)),
+            SubmitOutcome::Refused(rejected) => Err(self.refusal(entry, rejected).await),
+            SubmitOutcome::Dropped(rejected) => Err(dropped(&entry.id, rejected)),
+            SubmitOutcome::Unavailable(rejected) => Err(self.rejection(&entry.id, rejected)),
+        }
+    }
+
+    /// The error for an entry that is refused. A dry run adds what the entry lacks.
+    async fn refusal(&self, entry: &Admitted, rejected: SubmitRejected) -> Status {
         let dry_run = match rejected {
             SubmitRejected::ApprovalMissing
             | SubmitRejected::EditionTooEarly
             | SubmitRejected::Rule(_) => match self.core.view() {
-                Some(view) => self.dry_run_on(view, entry).await.map_err(errors::state)?,
-                None => None,
+                Some(view) => self.dry_run_on(view, entry).await,
+                None => Ok(None),
             },
-            _ => return Err(self.rejection(&entry.id, rejected)),
+            _ => return self.rejection(&entry.id, rejected),
         };
-        // The entry is refused in any case. Without a result, only the details are missing.
-        let dry_run = dry_run.unwrap_or_default();
+        let dry_run = match dry_run {
+            // The entry is refused in any case. Without a result, only the details are missing.
+            Ok(dry_run) => dry_run.unwrap_or_default(),
+            Err(error) => return errors::state(error),
+        };
         let detail = match dry_run.rejection {
             Some(rejection) if rejected != SubmitRejected::ApprovalMissing => rejection.detail,
             _ if rejected == SubmitRejected::Rule(v1::RejectReason::MembershipStaleEpoch) => {
@@ -175,50 +213,7 @@ impl Submission {
             format!("{rejected}: {detail}")
         };
         let failure = Failure::new(Code::FailedPrecondition, rejected.reason(), message);
-        Err(failure.with("entry_id", entry.id.to_string()).into())
-    }
-
-    /// Waits for the entry's status until `deadline` at the latest, and adds the details of a rejection.
-    async fn status_at(
-        &self,
-        entry: &Admitted,
-        wait_for: v1::WaitFor,
-        deadline: Instant,
-    ) -> Result<v1::EntryStatus, Status> {
-        let wait = || self.wait(&entry.id, wait_for, deadline);
-        let (mut status, mut details) = wait().await?;
-        if status.state() == v1::EntryState::Unknown {
-            // The block dropped the entry without recording an outcome. Submitting it again returns the reason.
-            self.queue(entry, wait_for).await?;
-            (status, details) = wait().await?;
-        }
-        let detail = self.detail(&status, entry, details, deadline).await;
-        status.detail = detail.map_err(errors::state)?;
-        Ok(status)
-    }
-
-    /// Waits for the outcome and the details of a rejection, at the latest until `deadline`. Fails as
-    /// soon as too few members answer and the entry is in no block yet.
-    async fn wait(
-        &self,
-        id: &Hash,
-        wait_for: v1::WaitFor,
-        deadline: Instant,
-    ) -> Result<(v1::EntryStatus, Option<String>), Status> {
-        let outcome = |until| self.core.wait_for_details(id, wait_for, until);
-        let mut quorum = self.core.quorum();
-        let is_lost = |quorum: &Option<Quorum>| quorum.is_some_and(|quorum| quorum.is_lost());
-        tokio::select! {
-            biased;
-            outcome = outcome(deadline) => return outcome.map_err(errors::state),
-            Ok(_) = quorum.wait_for(is_lost) => {}
-        }
-        let found = outcome(Instant::now()).await.map_err(errors::state)?;
-        let lost = *self.core.quorum().borrow();
-        match lost.filter(Quorum::is_lost) {
-            Some(lost) if found.0.height == 0 => Err(undecided(id, lost)),
-            _ => outcome(deadline).await.map_err(errors::state),
-        }
+        failure.with("entry_id", entry.id.to_string()).into()
     }
 
     /// Details of a rejection for the author. `known` are those that the rule gave. Those of bulk
@@ -241,6 +236,12 @@ impl Submission {
         let has_dry_run = kinds::of(kind).is_none_or(|kind| kind.has_dry_run);
         if let Some(known) = known.filter(|known| has_dry_run || !known.is_empty()) {
             return Ok(known);
+        }
+        // The following details describe the present state, which a replaced or revoked key must not learn.
+        let signatures = entry.signed.signatures.iter();
+        let keys = signatures.map(|signature| &signature.public_key[..]);
+        if self.core.unknown_signer(keys)?.is_some() {
+            return Ok(String::new());
         }
         if has_dry_run {
             // It was rejected before. The present rules and state almost always give the same reason.
@@ -267,43 +268,15 @@ impl Submission {
         explained.unwrap_or_else(|_| Ok(String::new()))
     }
 
-    /// Checks everything about an entry that does not depend on order. Signers are looked up before
-    /// signatures are verified, so entries of unknown authors cost only a read.
-    fn admit(&self, entry: Bytes) -> Result<Admitted, Status> {
+    fn admit(&self, entry: &Bytes) -> Result<Admitted, Status> {
         if entry.is_empty() {
             return Err(invalid("entry", "is missing"));
         }
-        let rejected = |error: AdmissionError| {
-            let failure = Failure::new(Code::InvalidArgument, error.reason(), error.to_string());
-            Status::from(failure)
-        };
-        let entry = admission::decode(&entry).map_err(rejected)?;
-        let entry = admission::read(&self.chain, entry).map_err(rejected)?;
-        for key in entry.signers() {
-            if !self.core.is_signer(key).map_err(errors::state)? {
-                let (key, rejected) = (hex::encode(key), SubmitRejected::SignerUnknown);
-                let message = format!("{key}: {rejected}");
-                return Err(
-                    Failure::new(Code::PermissionDenied, rejected.reason(), message)
-                        .with("public_key", key)
-                        .into(),
-                );
-            }
-        }
-        let entry = entry.verify(&self.chain).map_err(rejected)?;
-        let is_restricted = entry.envelope.visibility() != v1::Visibility::Public;
-        if is_restricted && is_in_lottery_record(entry.envelope.kind()) {
-            let message = "the body of this entry is restricted, but everybody needs it to check the lottery; create \
-                           the entry again, with a public body";
-            return Err(
-                Failure::new(Code::InvalidArgument, reason::MUST_BE_PUBLIC, message).into(),
-            );
-        }
-        Ok(entry)
+        self.core.admit(entry).map_err(not_admitted)
     }
 
     /// Submits a stream of entries in order, and sends their statuses to `out` in the same order.
-    /// The stream ends at the first rejected entry, after the responses before it.
+    /// The stream ends at the first entry that is refused or late, after the responses before it.
     pub async fn submit_stream(
         self,
         mut entries: Streaming<v1::SubmitEntriesRequest>,
@@ -321,8 +294,9 @@ impl Submission {
                 biased;
                 Some((bytes, answer)) = waiting.next() => {
                     in_flight_bytes -= bytes;
+                    let is_last = Result::is_err(&answer);
                     // The client has disconnected or does not read. Its queued entries are still processed.
-                    if out.send_timeout(answer, IDLE_TIMEOUT).await.is_err() { return }
+                    if out.send_timeout(answer, IDLE_TIMEOUT).await.is_err() || is_last { return }
                 }
                 first = entries.next(), if open && room > 0 && in_flight_bytes < STREAM_BYTES => {
                     let wanted = first.iter().flatten().map(|first| first.wait_for()).next();
@@ -360,7 +334,10 @@ impl Submission {
         wait_for: v1::WaitFor,
     ) -> (usize, Result<v1::SubmitEntriesResponse, Status>) {
         let deadline = Instant::now() + DEFAULT_WAIT;
-        let status = self.status_at(&entry, wait_for, deadline).await;
+        let status = match self.core.outcome(&entry, wait_for, deadline).await {
+            Ok(outcome) => self.status(&entry, outcome, deadline).await,
+            Err(error) => Err(errors::state(error)),
+        };
         let answer = status.map(|status| v1::SubmitEntriesResponse {
             status: Some(status),
         });
@@ -380,7 +357,7 @@ impl Submission {
         while let Some(request) = next {
             bytes += request.as_ref().map_or(0, |request| request.entry.len());
             let request = request.map_err(errors::with_error_info);
-            match request.and_then(|request| self.admit(request.entry)) {
+            match request.and_then(|request| self.admit(&request.entry)) {
                 Ok(entry) => admitted.push(entry),
                 Err(status) => return (admitted, Some(StreamEnd::Failed(status))),
             }
@@ -395,31 +372,21 @@ impl Submission {
         (admitted, Some(StreamEnd::ByClient))
     }
 
-    /// Queues entries in order, up to the first rejection. Returns the queued entries and that
-    /// rejection.
+    /// Queues entries in order, up to the first refusal. Returns the queued entries and that refusal.
     async fn enqueue(
         &self,
         mut admitted: Vec<Admitted>,
         wait_for: v1::WaitFor,
     ) -> (Vec<Admitted>, Option<StreamEnd>) {
-        let mut ended = None;
         let deadline = Instant::now() + DEFAULT_WAIT;
-        let mut queued = Vec::with_capacity(admitted.len());
-        while !admitted.is_empty() {
-            let answers = self.core.submit(admitted.clone(), wait_for).await;
-            let first_rejected = answers.iter().position(Result::is_err);
-            let done = first_rejected.unwrap_or(admitted.len());
-            queued.extend(admitted.drain(..done));
-            if let Some(Err(rejected)) = first_rejected.map(|at| answers[at]) {
-                let lost = matches!(rejected, SubmitRejected::NoQuorum(_));
-                if lost || !is_retryable(rejected) || Instant::now() > deadline {
-                    ended = Some(StreamEnd::Failed(self.rejection(&admitted[0].id, rejected)));
-                    break;
-                }
-                tokio::time::sleep(QUEUE_FULL_DELAY).await;
-            }
+        let queued = self.core.queue_in_order(&admitted, wait_for, deadline);
+        let (count, outcome) = queued.await;
+        let mut refusal = None;
+        if let Some(outcome) = outcome {
+            refusal = self.status(&admitted[count], outcome, deadline).await.err();
         }
-        (queued, ended)
+        admitted.truncate(count);
+        (admitted, refusal.map(StreamEnd::Failed))
     }
 
     fn rejection(&self, id: &Hash, rejected: SubmitRejected) -> Status {
@@ -475,46 +442,89 @@ fn rejection(id: &Hash, rejected: SubmitRejected, next_hour: Duration) -> Status
         .with("entry_id", id.to_string());
     match rejected {
         SubmitRejected::AllowanceSpent => failure.retry_in(next_hour).into(),
-        rejected if is_retryable(rejected) => failure.retry_in(Duration::from_secs(1)).into(),
+        rejected if is_retryable(rejected) => failure.retry_in(RETRY_DELAY).into(),
         _ => failure.into(),
     }
 }
 
-/// The error for an entry that a block has rejected. Clients treat `FAILED_PRECONDITION` as final, so a rejection
-/// that has not reached the awaited state has another code: a disaster recovery can still drop its block.
-fn rejected_by_rule(status: &v1::EntryStatus, is_awaited_state: bool) -> Status {
+fn not_admitted(error: NotAdmitted) -> Status {
+    let message = error.to_string();
+    let failure = match error {
+        NotAdmitted::Invalid(error) => Failure::new(Code::InvalidArgument, error.reason(), message),
+        NotAdmitted::SignerUnknown(key) => {
+            let reason = SubmitRejected::SignerUnknown.reason();
+            Failure::new(Code::PermissionDenied, reason, message)
+                .with("public_key", hex::encode(key))
+        }
+        NotAdmitted::MustBePublic => {
+            Failure::new(Code::InvalidArgument, reason::MUST_BE_PUBLIC, message)
+        }
+        NotAdmitted::State(error) => return errors::state(error),
+    };
+    failure.into()
+}
+
+/// The error with the entry's id and status.
+fn with_status(failure: Failure, status: &v1::EntryStatus) -> Status {
+    let failure = failure.with("entry_id", hex::encode(&status.entry_id));
+    attach_status(&failure.into(), status)
+}
+
+fn describe_rejection(status: &v1::EntryStatus) -> String {
     let id = hex::encode(&status.entry_id);
     let rule = status.reason().short_name();
     let height = status.height;
-    let rejected = format!("entry {id} was rejected by the rules in block {height}: {rule}");
-    let failure = if is_awaited_state {
-        let length = status.detail.floor_char_boundary(MAX_MESSAGE_DETAIL);
-        let message = match &status.detail[..length] {
-            "" => rejected,
-            detail => format!("{rejected}: {detail}"),
-        };
-        Failure::new(Code::FailedPrecondition, rule, message)
-    } else {
-        let message = format!(
-            "{rejected}, but that block was not certified before the deadline; submit the same entry \
-             again to learn its final status"
-        );
-        Failure::new(Code::DeadlineExceeded, reason::DEADLINE_EXCEEDED, message)
-    };
-    attach_status(&failure.with("entry_id", id).into(), status)
+    format!("entry {id} was rejected by the rules in block {height}: {rule}")
 }
 
-/// The error for an entry that was queued before the quorum was lost. Its outcome is unknown: it may
-/// be in the log of members that are down, and this node resubmits it automatically.
-fn undecided(id: &Hash, lost: Quorum) -> Status {
+/// The error for an entry that was rejected in a block which has reached the awaited state.
+fn rejected_by_rule(status: &v1::EntryStatus) -> Status {
+    let rejected = describe_rejection(status);
+    let length = status.detail.floor_char_boundary(MAX_MESSAGE_DETAIL);
+    let message = match &status.detail[..length] {
+        "" => rejected,
+        detail => format!("{rejected}: {detail}"),
+    };
+    let rule = status.reason().short_name();
+    with_status(
+        Failure::new(Code::FailedPrecondition, rule, message),
+        status,
+    )
+}
+
+/// The error for an entry that has not reached the awaited state. A rejection gets this code too, because clients
+/// treat `FAILED_PRECONDITION` as final.
+fn not_reached(status: &v1::EntryStatus) -> Status {
+    let id = hex::encode(&status.entry_id);
+    let progress = match status.state() {
+        v1::EntryState::Rejected => format!(
+            "{}, but that block was not certified before the deadline",
+            describe_rejection(status)
+        ),
+        v1::EntryState::Committed => format!(
+            "entry {id} is committed in block {}, but that block was not certified before the deadline",
+            status.height
+        ),
+        _ => format!("entry {id} was not in a block by the deadline, but may still be recorded"),
+    };
+    let message = format!("{progress}; submit the same entry again to learn its final status");
+    let failure = Failure::new(Code::DeadlineExceeded, reason::DEADLINE_EXCEEDED, message);
+    with_status(failure, status)
+}
+
+/// The error for an entry that was queued, and would now be refused for a reason that can pass.
+fn dropped(id: &Hash, rejected: SubmitRejected) -> Status {
     let message = format!(
-        "{lost} now; this entry was submitted before, and may still be recorded: submit the same entry again \
-         later, to learn its outcome"
+        "entry {id} was queued and is in no block, but another member may still have a copy; submit the same entry \
+         again later to learn its final status. At present, {rejected}"
     );
-    let reason = SubmitRejected::NoQuorum(lost).reason();
-    let failure = Failure::new(Code::Unavailable, reason, message);
-    let failure = failure.with("entry_id", id.to_string());
-    failure.retry_in(Duration::from_secs(1)).into()
+    let status = v1::EntryStatus {
+        entry_id: id.to_bytes(),
+        state: v1::EntryState::Unknown.into(),
+        ..v1::EntryStatus::default()
+    };
+    let failure = Failure::new(Code::Unavailable, reason::OUTCOME_UNKNOWN, message);
+    with_status(failure.retry_in(RETRY_DELAY), &status)
 }
 
 /// How long to wait: until shortly before the client's own deadline.

@@ -19,7 +19,7 @@ use tonic::{Code, Status};
 use super::accept;
 use super::response::{DESCRIPTION, error_response, response, unknown};
 use crate::api::errors::{Failure, invalid, is_too_large, reason, too_large};
-use crate::api::freshness::MaxAge;
+use crate::api::freshness::MAX_AGE_HEADER;
 use crate::api::limits::request_budget::read_body;
 
 /// The common prefix of all paths.
@@ -44,7 +44,7 @@ pub struct RoutedRequest {
     /// Whether a proof is wanted as a file, and not within JSON.
     pub(super) wants_file: bool,
     timeout: Option<HeaderValue>,
-    max_age: MaxAge,
+    max_age: Option<HeaderValue>,
     /// The message of the call, once the body has been read.
     message: OnceLock<Bytes>,
 }
@@ -84,7 +84,7 @@ impl RoutedRequest {
             fields,
             wants_file: accept::prefers_text(headers),
             timeout: headers.get("grpc-timeout").cloned(),
-            max_age: MaxAge::from_headers(headers).map_err(|status| error_response(&status))?,
+            max_age: headers.get(MAX_AGE_HEADER).cloned(),
             message: OnceLock::new(),
         })
     }
@@ -134,11 +134,13 @@ impl RoutedRequest {
         let mut request = Request::new(Body::new(Full::new(framed)));
         *request.method_mut() = Method::POST;
         *request.uri_mut() = tonic::codegen::http::Uri::from_static(self.route.method);
-        request.extensions_mut().insert(self.max_age);
         let headers = request.headers_mut();
         headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/grpc"));
         if let Some(timeout) = &self.timeout {
             headers.insert("grpc-timeout", timeout.clone());
+        }
+        if let Some(max_age) = &self.max_age {
+            headers.insert(MAX_AGE_HEADER, max_age.clone());
         }
         Ok(request)
     }

@@ -45,6 +45,12 @@ pub fn error_response(status: &Status) -> Response<Bytes> {
         "reason": reason,
         "message": status.message(),
     });
+    let entry_id = details
+        .error_info()
+        .and_then(|info| info.metadata.get("entry_id"));
+    if let Some(entry_id) = entry_id {
+        error["entry_id"] = entry_id.as_str().into();
+    }
     if let Some(entry) = attached_status(status) {
         error["status"] = write::message(v1::EntryStatus::schema(), &entry.encode_to_vec()).into();
     }
