@@ -9,6 +9,7 @@ mod city;
 mod cpu;
 mod follow;
 mod history;
+mod linearizable;
 pub mod load;
 mod reads;
 mod register;
@@ -56,6 +57,7 @@ Examples:
   CAIRN_MEMORY_MIB=2048 testnet/bench --city 13000000   # a city's health codes: orders, proofs, restarts
   testnet/bench --history 1000000       # daily commands, joining, returning and restoring on an old ledger
   testnet/bench --register 1000000      # values under that many names: writing them, and their proofs
+  testnet/bench --linearizable          # linearizable reads of a register, compared with local reads
 
 Offered, accepted, rejected and in time are calls a second; in time means served before the run ended.
 Answered is a share of all calls. p50 and p99 are the times within which 50 % and 99 % of all calls were
@@ -113,6 +115,9 @@ pub struct Options {
     /// as many codes and names
     #[arg(long, value_name = "N", conflicts_with_all = ["strangers", "tls", "auditors", "replica", "follow", "city", "history", "register"], value_parser = clap::value_parser!(u32).range(1_000..=5_000_000))]
     reads: Option<u32>,
+    /// Instead, compare linearizable reads with local reads, on an idle ledger and on a saturated node
+    #[arg(long, conflicts_with_all = ["strangers", "tls", "auditors", "replica", "follow", "city", "history", "register", "reads"])]
+    linearizable: bool,
     /// With --reads: only these methods. Each is compared with the last GetStatus before it
     #[arg(long, value_name = "LIST", value_delimiter = ',', requires = "reads", conflicts_with_all = ["strangers", "tls", "auditors", "replica", "follow", "city", "history", "register"], value_parser = reads::parse)]
     only: Vec<&'static Route>,
@@ -178,6 +183,9 @@ async fn measure(mut scene: Scene, cluster: &mut Cluster, options: &Options) -> 
     }
     if let Some(names) = options.register {
         return register::run(scene, cluster, names, options.list_beside, time).await;
+    }
+    if options.linearizable {
+        return linearizable::run(scene, cluster, time).await;
     }
     if let Some(applicants) = options.reads {
         return reads::run(scene, cluster, applicants, &options.only, time).await;

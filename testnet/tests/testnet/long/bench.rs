@@ -95,6 +95,17 @@ fn a_history_is_measured_from_its_lottery_to_the_return_of_a_member() {
 }
 
 #[test]
+fn linearizable_reads_are_compared_with_local_reads() {
+    let data = TestFolder::new().unwrap();
+    let output = testnet(data.path(), &["bench", "--linearizable", "--seconds=1"]);
+    let text = printed(&output);
+    assert!(output.status.success(), "{text}");
+    for part in ["ms longer", "times as many linearizable reads"] {
+        assert!(text.contains(part), "{part}: {text}");
+    }
+}
+
+#[test]
 fn every_public_read_is_answered_and_measured() {
     let data = TestFolder::new().unwrap();
     let options = ["bench", "--reads=1000", "--seconds=1", "--nodes=3"];
