@@ -6,7 +6,7 @@
 //! Namespaces and mounts are removed at the end, or by the next run.
 //!
 //! - Kinds of runs: `kills` with `failover`, `rolling`, `cuts`, `unfit_leader`, `clocks`, `damage`,
-//!   `full_disk`, `torn`, `grow`, `self_repair`, `admin` and `long`.
+//!   `full_disk`, `torn`, `grow`, `self_repair`, `admin`, `long` and `histories`.
 //! - What injects faults: `net`, `proxy`, `disk` and `slow_sync`.
 //! - What judges and reports: `examine` and `times`.
 
@@ -19,6 +19,7 @@ mod examine;
 mod failover;
 mod full_disk;
 mod grow;
+mod histories;
 mod kills;
 mod long;
 mod net;
@@ -65,6 +66,7 @@ Examples:
   testnet/chaos --kills 20 --seed 7
   testnet/chaos --admin 500           # 500 steps of the manual's procedures, with operators' mistakes
   testnet/chaos --long 60             # an hour of ordinary work and faults, with a replica and a monitor
+  testnet/chaos --histories 120       # checks what the CLI and plain gRPC are told during faults, for 120 s
   testnet/chaos --damage              # flip bits in a stopped node's files, 1000 times
   testnet/chaos --damage --flips 0    # every byte of every file, hours
   testnet/chaos --cuts 60             # cut, one-way, lossy and slow links; needs root, iproute2, nftables
@@ -79,9 +81,10 @@ Examples:
   testnet/chaos --grow 1000000        # restarts and an empty node's catch-up, with figures";
 
 /// What a run does instead of killing: one of them.
-const MODES: [&str; 11] = [
+const MODES: [&str; 12] = [
     "admin",
     "long",
+    "histories",
     "damage",
     "cuts",
     "unfit_leader",
@@ -118,6 +121,11 @@ pub struct Options {
     /// Instead, run lotteries, erasures, backups, kills and membership changes for this many minutes (0 runs one round)
     #[arg(long, value_name = "MINUTES", conflicts_with = "nodes")]
     long: Option<u16>,
+    /// Instead, let clients compete for a register during faults for this many seconds, and check what they are told
+    #[arg(long, value_name = "SECONDS", num_args = 0..=1, default_missing_value = "120", conflicts_with = "nodes")]
+    histories: Option<u32>,
+    #[command(flatten)]
+    libraries: histories::Options,
     /// Instead, damage a stopped node's files
     #[arg(long)]
     damage: bool,
@@ -263,6 +271,17 @@ async fn run_faults(
     if let Some(entries) = options.grow {
         let (shared, sizes) = ((&oracle, &rng), (entries, options.copies));
         return grow::run(cluster, layout, &client, shared, sizes).await;
+    }
+    if let Some(seconds) = options.histories {
+        let run = histories::Run {
+            client: &client,
+            oracle: &oracle,
+            rng: &rng,
+            options: &options.libraries,
+            seed,
+            duration: Duration::from_secs(seconds.into()),
+        };
+        return run.run(cluster).await;
     }
     if options.long.is_some() {
         cluster.serve_replicas()?;

@@ -1,4 +1,4 @@
-//! Simulates slow links with proxies in this process, for kernels without `netem`.
+//! Simulates slow and cut links with proxies in this process, for kernels without `netem` and for runs without root.
 //!
 //! Bytes arrive in order and complete, but delayed. Packet loss is simulated by the rules in `net`.
 
@@ -10,7 +10,7 @@ use std::time::Duration;
 use anyhow::Context as _;
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until};
 
@@ -25,6 +25,8 @@ const MAX_IN_FLIGHT: usize = 256;
 pub struct Proxies {
     millis: Arc<AtomicU64>,
     jitter: Arc<AtomicU64>,
+    /// The addresses of the lines that are cut.
+    cut: watch::Sender<Vec<SocketAddr>>,
     lines: JoinSet<()>,
 }
 
@@ -40,12 +42,20 @@ impl Proxies {
         let listener = listener.with_context(|| format!("the proxy at {at}"))?;
         let address = listener.local_addr()?;
         let (millis, jitter) = (self.millis.clone(), self.jitter.clone());
+        let cut = self.cut.subscribe();
         self.lines.spawn(async move {
             let mut connections = JoinSet::new();
             while let Ok((near, _)) = listener.accept().await {
                 while connections.try_join_next().is_some() {}
-                let there = Pump::new(&millis, &jitter, &rng);
-                let back = Pump::new(&millis, &jitter, &rng);
+                let pump = || Pump {
+                    millis: millis.clone(),
+                    jitter: jitter.clone(),
+                    rng: rng.fork(),
+                    line: address,
+                    cut: cut.clone(),
+                };
+                let there = pump();
+                let back = pump();
                 connections.spawn(async move {
                     let Ok(far) = TcpStream::connect(to).await else {
                         return;
@@ -69,6 +79,11 @@ impl Proxies {
         self.millis.store(millis, Ordering::Relaxed);
         self.jitter.store(jitter, Ordering::Relaxed);
     }
+
+    /// From now on, the lines at these addresses hold back all bytes, and the other lines deliver them.
+    pub fn cut(&self, lines: Vec<SocketAddr>) {
+        self.cut.send_replace(lines);
+    }
 }
 
 /// One direction of one connection.
@@ -76,18 +91,12 @@ struct Pump {
     millis: Arc<AtomicU64>,
     jitter: Arc<AtomicU64>,
     rng: Rng,
+    line: SocketAddr,
+    cut: watch::Receiver<Vec<SocketAddr>>,
 }
 
 impl Pump {
-    fn new(millis: &Arc<AtomicU64>, jitter: &Arc<AtomicU64>, rng: &Rng) -> Pump {
-        Pump {
-            millis: millis.clone(),
-            jitter: jitter.clone(),
-            rng: rng.fork(),
-        }
-    }
-
-    async fn run(self, mut from: impl AsyncRead + Unpin, mut to: impl AsyncWrite + Unpin) {
+    async fn run(mut self, mut from: impl AsyncRead + Unpin, mut to: impl AsyncWrite + Unpin) {
         let (sender, mut chunks) = mpsc::channel::<(Instant, Vec<u8>)>(MAX_IN_FLIGHT);
         let read = async move {
             let mut arrives = Instant::now();
@@ -109,7 +118,9 @@ impl Pump {
         let write = async {
             while let Some((arrives, chunk)) = chunks.recv().await {
                 sleep_until(arrives).await;
-                if to.write_all(&chunk).await.is_err() {
+                let is_open = |cut: &Vec<SocketAddr>| !cut.contains(&self.line);
+                let has_ended = self.cut.wait_for(is_open).await.is_err();
+                if has_ended || to.write_all(&chunk).await.is_err() {
                     return;
                 }
             }

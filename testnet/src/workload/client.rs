@@ -302,7 +302,8 @@ fn describe(rejected: &Status) -> String {
     format!("{:?}: {}", rejected.code(), rejected.message())
 }
 
-fn after(time: Duration) -> u64 {
+/// The wall clock after this time, in milliseconds since 1970.
+pub fn after(time: Duration) -> u64 {
     let now = SystemTime::now().duration_since(UNIX_EPOCH);
     let then = now.unwrap_or_default() + time;
     u64::try_from(then.as_millis()).unwrap_or(u64::MAX)

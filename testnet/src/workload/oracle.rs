@@ -170,7 +170,7 @@ pub async fn check(
 }
 
 /// The members of all epochs that a node knows.
-async fn epochs(
+pub async fn epochs(
     ledger: &mut LedgerServiceClient<Channel>,
     chain: &Chain,
 ) -> anyhow::Result<Epochs> {

@@ -64,6 +64,7 @@ def long_runs(seed: int) -> dict[str, Stage]:
         # A ledger needs all of its 125 steps to get through the editions.
         "admin": command(f"{chaos} --admin {size(250, 500)}"),
         "long": command(f"{chaos} --long {size(5, 60)}"),
+        "histories": command(f"testnet/histories {size(180, 1200)} --seed {seed}", *stages.WASM),
         "surge": command("testnet/scenarios/surge"),
         "upgrade": command("testnet/upgrade"),
         # With fewer seeds, a rare situation may not occur, which fails the campaign.

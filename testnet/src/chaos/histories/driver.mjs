@@ -1,0 +1,43 @@
+// Runs the JavaScript library for `front_ends.rs`. The first line of stdin has the settings, and each later line a call.
+import { readFileSync } from "node:fs";
+import { createInterface } from "node:readline";
+import { pathToFileURL } from "node:url";
+
+const cairn = await import(pathToFileURL(process.env.LIBRARY));
+let settings;
+let ledger;
+
+async function get(name) {
+  const { version, text } = await ledger.get(settings.author, name);
+  return { version, text };
+}
+
+async function put(request) {
+  const key = cairn.Key.parse(readFileSync(request.key, "utf8"));
+  const writes = request.writes.map(({ name, value, if_version }) => ({ name, value, ifVersion: if_version ?? undefined }));
+  const [{ name, value, ifVersion }] = writes;
+  const options = { public: true, idempotencyKey: request.idempotency_key ?? undefined };
+  const written =
+    writes.length === 1
+      ? await ledger.put(name, value, key, { ...options, ifVersion })
+      : (await ledger.transaction(writes, key, options))[0];
+  return { entry_id: written.entry_id, is_new: written.is_new };
+}
+
+async function respond(request) {
+  try {
+    ledger ??= await cairn.connect(settings.nodes, settings.chain_id, { timeoutMs: 1000 * settings.timeout });
+    return await (request.get ? get(request.get) : put(request));
+  } catch (error) {
+    if (error instanceof cairn.Unknown) return { cause: error.cause, entry_ids: error.entryIds };
+    if (error instanceof cairn.CairnError) return { cause: error.cause };
+    throw error;
+  }
+}
+
+for await (const line of createInterface({ input: process.stdin })) {
+  const request = JSON.parse(line);
+  const response = settings ? await respond(request) : {};
+  settings ??= request;
+  console.log(JSON.stringify(response));
+}
