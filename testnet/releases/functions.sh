@@ -72,8 +72,8 @@ submit_entries() {
   local outcome kind entry response
   while read -r outcome kind entry; do
     response=$(api "$1" entries -d "{\"entry\": \"$entry\"}")
-    # After 10 seconds, a node responds with the state that the entry has reached.
-    while [[ $response = *'"state":'* && $response != *'"certified"'* && $response != *'"reason":"'* ]]; do
+    # A node waits at most 10 seconds for the certificate.
+    while [[ $response = *'"DEADLINE_EXCEEDED"'* ]]; do
       response=$(api "$1" entries -d "{\"entry\": \"$entry\"}")
     done
     shows "\"$outcome\"" <<< "$response" || { echo "error: in the entry $kind" >&2; return 1; }

@@ -5,18 +5,22 @@ use cairn_ledger::hash;
 use cairn_proto::submission::reported_status;
 use cairn_proto::v1::{self, EntryKind, EntryState};
 
-use crate::fixture::{Cluster, REGION, authority, eventually, order_to_yellow};
+use crate::fixture::{Cluster, REGION, authority, eventually, office, order_to_yellow};
 
-/// Submits an entry of the authority, and waits until it is in a block.
-async fn commit(
+/// An entry of the authority.
+fn signed(
     cluster: &Cluster,
     kind: EntryKind,
     subject: &[u8],
     body: &impl prost::Message,
-) -> v1::EntryStatus {
-    let entry = cluster.compose(kind, v1::Visibility::Public, subject, body, &[authority()]);
+) -> v1::SignedEntry {
+    cluster.compose(kind, v1::Visibility::Public, subject, body, &[authority()])
+}
+
+/// Submits an entry, and waits until it is in a block.
+async fn commit(cluster: &Cluster, entry: &v1::SignedEntry) -> v1::EntryStatus {
     let request = v1::SubmitEntryRequest {
-        entry: canonical::encode(&entry),
+        entry: canonical::encode(entry),
         wait_for: v1::WaitFor::Committed.into(),
     };
     let mut ledger = cluster.ledger(1).await;
@@ -46,10 +50,18 @@ async fn the_code_at_fault_is_named_before_the_order_is_certified() {
         valid_until_ms: u64::MAX,
         ..Default::default()
     };
-    let issue = commit(&cluster, EntryKind::CodeIssue, &[], &issue).await;
+    let issue = commit(
+        &cluster,
+        &signed(&cluster, EntryKind::CodeIssue, &[], &issue),
+    )
+    .await;
     assert_eq!(issue.state(), EntryState::Committed, "{issue:?}");
     let order = order_to_yellow(&codes);
-    let order = commit(&cluster, EntryKind::StatusOrder, &[], &order).await;
+    let order = commit(
+        &cluster,
+        &signed(&cluster, EntryKind::StatusOrder, &[], &order),
+    )
+    .await;
     assert_eq!(order.state(), EntryState::Committed, "{order:?}");
 
     let chunk = v1::StatusChunk {
@@ -59,7 +71,30 @@ async fn the_code_at_fault_is_named_before_the_order_is_certified() {
         expected_sequences: vec![1, 1],
         blind: vec![9; 32].into(),
     };
-    let chunk = commit(&cluster, EntryKind::StatusChunk, &order.entry_id, &chunk).await;
+    let signed_chunk = signed(&cluster, EntryKind::StatusChunk, &order.entry_id, &chunk);
+    let chunk = commit(&cluster, &signed_chunk).await;
     let expected = format!("code {} was never issued", hex::encode(codes[1]));
     assert_eq!(chunk.detail, expected, "{chunk:?}");
+
+    // The details come from the present state. A revoked key gets only the outcome.
+    assert_eq!(commit(&cluster, &signed_chunk).await, chunk);
+    let revocation = v1::AuthorRevoke {
+        author: authority().verifying_key().to_bytes().to_vec().into(),
+    };
+    let revocation = cluster.compose(
+        EntryKind::AuthorRevoke,
+        v1::Visibility::Public,
+        &revocation.author,
+        &revocation,
+        &[1, 2, 3, 4].map(office),
+    );
+    assert_eq!(
+        commit(&cluster, &revocation).await.state(),
+        EntryState::Committed
+    );
+    let detail = String::new();
+    assert_eq!(
+        commit(&cluster, &signed_chunk).await,
+        v1::EntryStatus { detail, ..chunk }
+    );
 }

@@ -21,6 +21,7 @@ mod self_repair;
 mod slow;
 mod status;
 mod stops;
+mod submissions;
 mod unfit;
 
 use std::collections::BTreeSet;
