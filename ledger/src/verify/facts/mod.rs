@@ -6,11 +6,12 @@
 //! - A health code's status: [`CodeFacts`], and [`ReleaseFacts`] for its release by check-ins.
 //! - A lottery: [`lottery()`]. An applicant: [`crate::apps::lottery::facts`], and [`PrizeFacts`] for the prize.
 //! - A register: whether an entry's value still holds (`ValueStatus`), an author's [`Listing`], and its changes
-//!   ([`watch`]).
+//!   ([`watch`]). [`indexes`] decides what shows that a listing or a watch is complete.
 //! - The time for which a proof file is read: [`ReadingTime`].
 //! - What a proof does not show: [`not_shown`].
 
 mod code;
+pub mod indexes;
 mod lottery;
 pub mod not_shown;
 mod register;
