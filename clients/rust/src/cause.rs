@@ -33,6 +33,10 @@ pub enum Cause {
     Undecided(Hash),
     /// The newest certificate is too old to say what holds now. It is from this time, in milliseconds since 1970.
     OldAnswer(u64),
+    /// No node could show that its state has every certified write. A local read does not need that.
+    NotLinearizable,
+    /// Too few institutions' indexes respond, and much of the log is unread.
+    TooFewIndexes,
     /// The node's answer is wrong or incomplete.
     WrongAnswer,
     /// There is no such lottery.

@@ -19,6 +19,8 @@ pub(crate) const UNDECIDED: &str = "UNDECIDED";
 /// A certified block is not part of the ledger that nodes now serve. The cause is a fork, or a disaster recovery that
 /// abandoned the block.
 pub const HISTORY_CHANGED: &str = "HISTORY_CHANGED";
+/// The application has closed the session, the watch or the stream.
+pub const SESSION_CLOSED: &str = "SESSION_CLOSED";
 /// A node's answer is false, or lacks its proof.
 pub(crate) const WRONG_ANSWER: &str = "WRONG_ANSWER";
 
@@ -33,6 +35,7 @@ macro_rules! keys {
             match cause {
                 $($cause => Some($key),)*
                 Cause::NeedsIntent(intent) => Some(intent.key),
+                Cause::NotLinearizable | Cause::TooFewIndexes => None,
                 Cause::StateOf(_) | Cause::Questions(_) | Cause::Conflict(_) => None,
             }
         }

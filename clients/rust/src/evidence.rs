@@ -118,12 +118,15 @@ pub async fn find(session: &Session, document: &Hash) -> Result<Found, Failure> 
 }
 
 /// A document's record in the map, and the checkpoint that proves it. A record never changes, so only an absence
-/// needs a recent certificate.
+/// needs a recent certificate and a linearizable read.
 pub async fn find_undated(
     session: &Session,
     document: &Hash,
 ) -> Result<(Option<v1::EvidenceState>, CertifiedCheckpoint), Failure> {
-    let any_age = session.at_any_age();
+    let mut any_age = session.at_any_age();
+    if !session.is_local() {
+        any_age = any_age.linearizable();
+    }
     let found = any_age.proven_message(NAMESPACE, document.as_bytes());
     let (mut state, mut checkpoint): (Option<v1::EvidenceState>, _) = found.await?;
     if state.is_none() && checkpoint.header().tree_size < session.min_tree_size().await?.0 {

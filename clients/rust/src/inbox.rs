@@ -14,13 +14,13 @@ use cairn_ledger::hash::Hash;
 use cairn_proto::v1::inbox_service_client::InboxServiceClient;
 use cairn_proto::v1::{self, DraftAction, RejectReason};
 use ed25519_dalek::SigningKey;
-use tonic::transport::Channel;
 use tonic::{Response, Status};
 use tonic_types::StatusExt as _;
 
 pub use cairn_ledger::data::inbox::{Content, Credential};
 
 use crate::failure::{Failure, FailureKind};
+use crate::nodes::Channel;
 use crate::nodes::Link;
 use crate::session::Session;
 use crate::{authors, drafts, system};

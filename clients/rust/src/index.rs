@@ -9,17 +9,19 @@ use std::time::Duration;
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::engine::index::{self, PAGE};
 use cairn_ledger::verify::VerifiedEntry;
+use cairn_ledger::verify::facts::indexes::{self, TOO_FEW_INDEXES};
 use cairn_proto::v1;
 use cairn_proto::v1::index_service_client::IndexServiceClient;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use tokio::time::{Instant, sleep, timeout_at};
-use tonic::transport::Channel;
 use tonic::{Response, Status};
 use tonic_types::StatusExt as _;
 
+use crate::cause::Cause;
 use crate::failure::Failure;
 use crate::inclusion;
+use crate::nodes::{Channel, is_silence};
 use crate::progress::Progress;
 use crate::session::Session;
 
@@ -33,22 +35,64 @@ const PAUSES_MS: [u64; 4] = [20, 80, 300, 1_000];
 /// How many institutions have to answer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RequiredAnswers {
-    /// The caller checks the result against the map, or does not call it complete.
+    /// The caller checks the result against the map, does not call it complete, or was told to trust one index.
     One = 1,
     /// Nothing else shows that the result is complete.
     Two = 2,
 }
 
-impl RequiredAnswers {
-    /// What a search of a register tries in turn, before it reads the log.
-    pub(crate) fn best_first(session: &Session, without_index: bool) -> &'static [RequiredAnswers] {
-        if without_index {
-            &[]
-        } else if session.selector().nodes.count() == 1 {
-            &[RequiredAnswers::One]
-        } else {
-            &[RequiredAnswers::Two, RequiredAnswers::One]
+/// What a listing or a watch of a register may rely on to be complete.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct IndexPolicy {
+    pub without_index: bool,
+    pub trust_one_index: bool,
+}
+
+impl IndexPolicy {
+    /// What a search up to `checkpoint` tries in turn, before it reads the log.
+    pub(crate) fn best_first(
+        self,
+        session: &Session,
+        checkpoint: &CertifiedCheckpoint,
+    ) -> &'static [RequiredAnswers] {
+        if self.without_index {
+            return &[];
         }
+        let members = session.members_of(checkpoint.header().epoch);
+        let required = members.map(|members| indexes::required(&members, self.trust_one_index));
+        match (required, session.selector().nodes.count()) {
+            (Some(1), 1) => &[RequiredAnswers::One],
+            (Some(1), _) => &[RequiredAnswers::Two, RequiredAnswers::One],
+            (_, 1) => &[],
+            _ => &[RequiredAnswers::Two],
+        }
+    }
+
+    /// Fails if the search would have to read much of the log, from `start_leaf` on, and the caller did not ask for that.
+    pub(crate) fn check_log_fallback(
+        self,
+        session: &Session,
+        checkpoint: &CertifiedCheckpoint,
+        start_leaf: u64,
+    ) -> Result<(), Failure> {
+        // Replicas and a closed session have no log either, which the request for the log reports.
+        let nodes = &session.selector().nodes;
+        if self.without_index || nodes.are_all_replicas() || nodes.closer().is_closed() {
+            return Ok(());
+        }
+        let Err(error) = indexes::check_unread(start_leaf, checkpoint.header().tree_size) else {
+            return Ok(());
+        };
+        // A retry can help only if the session has enough nodes.
+        let failure = if self.best_first(session, checkpoint).is_empty() {
+            Failure::failed(error.to_string())
+        } else {
+            Failure::unknown(error.to_string())
+        };
+        Err(failure
+            .with_key(TOO_FEW_INDEXES)
+            .in_chinese("响应的成员机构少于两家，无法确认列表是否完整。请在设置中添加另一家机构的节点，或稍后再试。")
+            .because(Cause::TooFewIndexes))
     }
 }
 
@@ -215,22 +259,39 @@ where
 {
     let nodes = &session.selector().nodes;
     let call = &call;
-    let ask = move |link| async move {
+    let within = TIMEOUT.min(nodes.timeout() / 2);
+    let ask_once = move |link| async move {
         // A replica has no index, and need not learn what is searched for.
-        let channel = nodes.member_channel(link).await.ok()?.channel;
+        call(nodes.member_channel(link).await?.channel).await
+    };
+    let ask_patiently = move |link| async move {
         let mut pauses = PAUSES_MS.into_iter();
         loop {
-            match call(channel.clone()).await {
+            match ask_once(link).await {
                 Ok(response) => return Some(response.into_inner()),
-                Err(status) => status.get_details_retry_info()?,
-            };
+                Err(status) if is_silence(&status) || status.get_details_retry_info().is_some() => {
+                }
+                Err(_) => return None,
+            }
             sleep(Duration::from_millis(pauses.next()?)).await;
+        }
+    };
+    // The connections to other nodes are idle for long, and pings would notice a silent one too late.
+    let ask = move |link| async move {
+        let on_new_connection = async {
+            sleep(within / 2).await;
+            nodes.disconnect(link);
+            ask_patiently(link).await
+        };
+        tokio::select! {
+            response = Box::pin(ask_patiently(link)) => response,
+            Some(response) = Box::pin(on_new_connection) => Some(response),
         }
     };
     let links = [vec![nodes.link()], nodes.other_links(nodes.link())].concat();
     let mut calls: FuturesUnordered<_> = links.into_iter().map(ask).collect();
     let mut responses = BTreeMap::new();
-    let mut until = Instant::now() + TIMEOUT.min(nodes.timeout() / 2);
+    let mut until = Instant::now() + within;
     while responses.len() < RequiredAnswers::Two as usize
         && let Ok(Some(response)) = timeout_at(until, calls.next()).await
     {

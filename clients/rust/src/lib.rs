@@ -128,6 +128,7 @@
 // | session | `session/` | the pinned ledger, and the verification of responses |
 // | | `nodes/` | connections, the choice of a node, retries and failover |
 // | | `settings` | what a session needs to know |
+// | | `close` | ending a session, a watch or a stream from another task |
 // | | `failed_nodes` | the nodes whose responses were false |
 // | | `age` | whether a response is recent enough |
 // | base | `failure`, `cause` | errors, and causes to which an application adds its own advice |
@@ -149,6 +150,7 @@ pub mod bad_lines;
 pub mod cause;
 pub mod cause_key;
 pub mod clock;
+pub mod close;
 pub mod drafts;
 pub mod entries;
 pub mod evidence;

@@ -11,6 +11,9 @@ use crate::failed_nodes::FailedNodes;
 /// The default timeout of a call.
 pub const TIMEOUT: Duration = Duration::from_secs(60);
 
+/// The longest timeout. Applications pass the largest integer for "no limit", which would overflow a deadline.
+pub const MAX_TIMEOUT: Duration = Duration::from_secs(365 * 24 * 60 * 60);
+
 /// Marks a replica in [`Settings::nodes`]. No address has a space.
 pub(crate) const REPLICA: &str = "replica ";
 
@@ -24,11 +27,14 @@ pub struct Settings {
     pub tls: Tls,
     /// The chain id of the ledger to trust, which is the hash of the ledger's genesis.
     pub pin: Hash,
-    /// The overall timeout of a call, including all retries.
+    /// The overall timeout of a call, including all retries. A timeout above [`MAX_TIMEOUT`] is reduced to that.
     pub timeout: Duration,
     /// The maximum age of the certificate in a response about the current state, such as the latest value of a name.
     /// An older response fails with the cause key `OLD_ANSWER`. `None` accepts any age.
     pub max_age: Option<Duration>,
+    /// Requests local reads, which work without a quorum, but can miss recent writes. By default, reads of registers
+    /// and of a document's absence are linearizable. A `max_age` above [`MAX_AGE`], or of `None`, implies local reads.
+    pub local: bool,
     /// Collects the nodes whose responses were false or had no proof. Clones of the settings share the collection.
     pub failed_nodes: FailedNodes,
     /// Receives a human-readable message if a call has been retried for several seconds, once for each session.
@@ -53,9 +59,15 @@ impl Settings {
             pin,
             timeout: TIMEOUT,
             max_age: Some(MAX_AGE),
+            local: false,
             failed_nodes: FailedNodes::default(),
             show_waiting: None,
         }
+    }
+
+    /// Whether reads are local. A caller who accepts an old response expects one during an outage.
+    pub(crate) fn reads_locally(&self) -> bool {
+        self.local || self.max_age.is_none_or(|max_age| max_age > MAX_AGE)
     }
 
     /// Calls `show` with a warning if the response of a node was false or had no proof, at most once in ten minutes

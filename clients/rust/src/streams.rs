@@ -12,6 +12,7 @@ use tokio::time::{Instant, timeout_at};
 use tonic::{Status, Streaming};
 
 use crate::cause_key::NODE_BEHIND;
+use crate::close::Closer;
 use crate::failure::Failure;
 use crate::nodes::selector::add_source;
 use crate::nodes::{Backoff, Link, is_retryable, read_message};
@@ -74,6 +75,7 @@ pub struct Blocks<'a> {
     next_height: u64,
     last_height: u64,
     open: Option<Open<v1::StreamBlocksResponse>>,
+    closer: Closer,
 }
 
 impl<'a> Blocks<'a> {
@@ -85,11 +87,21 @@ impl<'a> Blocks<'a> {
             next_height: first_height,
             last_height,
             open: None,
+            closer: Closer::default(),
         }
+    }
+
+    /// Returns a handle with which another thread or task can end this stream. The session stays open.
+    pub fn closer(&self) -> Closer {
+        self.closer.clone()
     }
 
     /// The next block, with all its parts joined. None after the last one.
     pub async fn next(&mut self) -> Result<Option<v1::StreamBlocksResponse>, Failure> {
+        self.closer().run(Box::pin(self.next_block())).await
+    }
+
+    async fn next_block(&mut self) -> Result<Option<v1::StreamBlocksResponse>, Failure> {
         const WHAT: &str = "requesting blocks";
         let (first, last) = (self.first_height, self.last_height);
         if first > last {
@@ -200,6 +212,7 @@ pub struct Checkpoints<'a> {
     /// Since when all nodes are old.
     old_since: Option<Instant>,
     ends_when_old: bool,
+    closer: Closer,
 }
 
 impl<'a> Checkpoints<'a> {
@@ -214,6 +227,7 @@ impl<'a> Checkpoints<'a> {
             check_at: next_check(session),
             old_since: None,
             ends_when_old: true,
+            closer: Closer::default(),
         }
     }
 
@@ -225,8 +239,17 @@ impl<'a> Checkpoints<'a> {
         }
     }
 
+    /// Returns a handle with which another thread or task can end this stream. The session stays open.
+    pub fn closer(&self) -> Closer {
+        self.closer.clone()
+    }
+
     /// The next event. While nodes respond, there is an event every few seconds.
     pub async fn next(&mut self) -> Result<Event, Failure> {
+        self.closer().run(Box::pin(self.next_event())).await
+    }
+
+    async fn next_event(&mut self) -> Result<Event, Failure> {
         let mut attempts = Attempts::default();
         while Instant::now() < self.check_at || attempts.backoff.is_some() {
             // Later checkpoints may have waited for a slow reader, and a single node has no substitute.

@@ -7,11 +7,11 @@ use std::path::Path;
 
 use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::file;
+use cairn_client::nodes::Channel;
 use cairn_client::session::{Session, ledger_client};
 use cairn_ledger::verify::equivocation::{self, Proven};
 use cairn_proto::v1;
 use tonic::Status;
-use tonic::transport::Channel;
 
 /// The most pages that are read of one node, each with up to 100 records. One record is proof enough.
 const MAX_PAGES: usize = 10;

@@ -16,7 +16,7 @@ use crate::search::Search;
 /// The id of the author with this name. Of namesakes, also revoked ones, it is the only one that has put values.
 ///
 /// A node that hid a namesake would choose the register, so two institutions are asked, or all blocks are read. A
-/// user who has given only one node relies on its index, as for a list of values, if that leads to a register.
+/// user who has given only one node relies on its index, if that leads to a register.
 pub async fn with_register(
     session: &Session,
     name: &str,

@@ -140,6 +140,8 @@ fn advice(cause: &Cause) -> Option<String> {
             "try other nodes with --node, or accept a stale response with --max-age SECONDS or --max-age any"
                 .to_owned()
         }
+        Cause::NotLinearizable => "to accept a response that may lack the latest writes, add --local".to_owned(),
+        Cause::TooFewIndexes => "specify nodes of two institutions with --node, or add --no-index or --trust-one-index".to_owned(),
         Cause::WrongAnswer => "query another node with --node".to_owned(),
         Cause::NoLottery => "list all lotteries with: cairn lottery list".to_owned(),
         Cause::StateOf(lottery) => format!("see: cairn lottery show {lottery}"),

@@ -7,7 +7,7 @@ use cairn_client::failed_nodes::FailedNodes;
 use cairn_client::file::text_file;
 use cairn_client::ids::parse_hash;
 use cairn_client::session::read_genesis;
-use cairn_client::settings::{Settings, Tls};
+use cairn_client::settings::{MAX_TIMEOUT, Settings, Tls};
 use cairn_client::text;
 use cairn_ledger::hash::Hash;
 use clap::{Args, ValueEnum};
@@ -86,7 +86,7 @@ pub struct Global {
         global = true,
         value_name = "SECONDS",
         default_value = "60",
-        value_parser = seconds
+        value_parser = timeout
     )]
     pub timeout: Duration,
     /// Fail if a response about the current state is older than this. Pass "any" to accept a response of any
@@ -100,6 +100,10 @@ pub struct Global {
         value_parser = MaxAge::parse
     )]
     pub max_age: MaxAge,
+    /// Read registers and documents from one node's state, without confirming that the state is the newest.
+    /// A local read works without a quorum, but can miss recent writes. A --max-age above 30 implies --local
+    #[arg(long, global = true)]
+    pub local: bool,
     /// Whether the command works with a certificate of any age.
     #[arg(skip)]
     pub accepts_any_age: bool,
@@ -154,6 +158,11 @@ impl MaxAge {
     }
 }
 
+/// Commands compute deadlines of their own from the timeout, so it needs the same limit as in a session.
+fn timeout(text: &str) -> Result<Duration, String> {
+    Ok(seconds(text)?.min(MAX_TIMEOUT))
+}
+
 pub fn seconds(text: &str) -> Result<Duration, String> {
     match text.parse::<u64>() {
         Ok(seconds) if seconds > 0 => Ok(Duration::from_secs(seconds)),
@@ -195,6 +204,7 @@ impl Global {
             tls,
             pin,
             timeout: self.timeout,
+            local: self.local,
             max_age: self.max_age.0.filter(|_| !self.accepts_any_age),
             failed_nodes: self.failed_nodes.clone(),
             show_waiting: self.show_waiting,

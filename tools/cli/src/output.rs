@@ -340,6 +340,41 @@ fn emit_to_stderr(text: &str) {
 }
 
 /// Ends the command if the results could not be written.
+/// Runs a command that watches. If the reader closes the pipe, the process ends, even while nothing is printed.
+pub async fn while_read<T>(watch: impl Future<Output = T>) -> T {
+    tokio::select! {
+        biased;
+        result = watch => return result,
+        () = reader_gone() => {}
+    }
+    std::process::exit(EXIT_BROKEN_PIPE)
+}
+
+/// Waits until stdout is a pipe or a socket without a reader. Never returns for a file or a terminal.
+async fn reader_gone() {
+    #[cfg(unix)]
+    if !stdout_is_terminal() && pipe_closed().await.is_ok() {
+        return;
+    }
+    std::future::pending().await
+}
+
+/// Fails at once if the system cannot poll stdout, which is the case for a file.
+#[cfg(unix)]
+async fn pipe_closed() -> io::Result<()> {
+    use std::os::fd::AsFd as _;
+    use tokio::io::Interest;
+    use tokio::net::unix::pipe::Sender;
+
+    // Unchecked, because the checked constructor would make stdout non-blocking. Nothing is written here.
+    let pipe = Sender::from_owned_fd_unchecked(stdout().as_fd().try_clone_to_owned()?)?;
+    while !pipe.ready(Interest::WRITABLE).await?.is_write_closed() {
+        // Clears the readiness, so that the loop waits for the next change.
+        let _ = pipe.try_io(|| Err::<(), _>(io::ErrorKind::WouldBlock.into()));
+    }
+    Ok(())
+}
+
 fn finish(written: io::Result<()>) {
     match written {
         Ok(()) => {}

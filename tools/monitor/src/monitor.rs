@@ -108,7 +108,8 @@ impl<'a> Monitor<'a> {
         options: Options,
         console: &'a dyn Console,
     ) -> Result<Monitor<'a>, Failure> {
-        // Replicas have no blocks. A stale certificate is an event for the monitor, and not an error.
+        // Replicas have no blocks. A stale certificate is an event for the monitor, and not an error. Without a
+        // limit on the age, all reads are local.
         let settings = &Settings {
             max_age: None,
             ..settings.without_replicas()

@@ -11,7 +11,7 @@ use tokio::task::spawn_blocking;
 use super::{Certified, newest, own, without_proof};
 use crate::failure::Failure;
 use crate::nodes::{CallError, Link};
-use crate::session::{Session, false_proof};
+use crate::session::{MinTreeSize, Session, false_proof};
 
 /// The most names that a node proves at once.
 pub(super) const BATCH: usize = 1_000;
@@ -46,10 +46,13 @@ pub async fn latest(
     session: &Session,
     name_hashes: &[Hash],
 ) -> Result<(Vec<Option<Version>>, u64), Failure> {
-    let (mut versions, mut as_of_ms) = (Vec::new(), u64::MAX);
+    let mut versions = Vec::new();
+    let mut as_of_ms = u64::MAX;
+    // Later batches cover the first batch, so only that one has to be linearizable.
+    let local = session.local();
     while versions.len() < name_hashes.len() {
         let batch = batch(
-            session,
+            if versions.is_empty() { session } else { &local },
             &name_hashes[versions.len()..],
             Reading::default(),
             |_| true,
@@ -87,6 +90,37 @@ pub(super) fn number(version: Option<&Version>) -> u64 {
     version.map_or(0, |version| version.state.version)
 }
 
+/// The newest checkpoint. Unless the session reads locally, the checkpoint covers every write that is certified now,
+/// and so do all later reads of the session.
+pub(super) async fn checkpoint(session: &Session) -> Result<CertifiedCheckpoint, Failure> {
+    if session.is_local() {
+        return session.checkpoint_without_going_back().await;
+    }
+    let nodes = &session.selector().nodes;
+    let ask = |link, min_tree_size| async move {
+        let mut client = KvServiceClient::new(nodes.member_channel(link).await?.channel);
+        let response = client.batch_get_versions(v1::BatchGetVersionsRequest {
+            name_hashes: Vec::new(),
+            min_tree_size,
+            local: false,
+        });
+        let response = response
+            .await
+            .map_err(|status| without_proof(nodes.url(link), status))?;
+        let checkpoint = response.into_inner().checkpoint.unwrap_or_default();
+        let checkpoint = session.certify_at(link, &checkpoint).await?;
+        session.accept_linearizable(&checkpoint)?;
+        Ok(checkpoint)
+    };
+    let what = "requesting the newest checkpoint";
+    session.min_tree_size().await?;
+    let min = MinTreeSize(session.known_tree_size());
+    let read = session.read_current(what, min, ask, |checkpoint| checkpoint);
+    let checkpoint = Box::pin(read).await?;
+    session.check_age(&checkpoint)?;
+    Ok(checkpoint)
+}
+
 /// Proves the first of these names, and one at least.
 pub(super) async fn batch(
     session: &Session,
@@ -113,6 +147,7 @@ async fn of_node(
         name_hashes,
         min_tree_size: session.known_tree_size(),
         at_tree_size: reading.at_tree_size.unwrap_or(0),
+        local: session.is_local(),
     });
     let answer = answer.await.map_err(|status| without_proof(node, status))?;
     let mut answer = answer.into_inner();
@@ -122,6 +157,9 @@ async fn of_node(
     }
     let checkpoint = page.checkpoint.clone().unwrap_or_default();
     let checkpoint = session.certify_at(link, &checkpoint).await?;
+    if reading.at_tree_size.is_none() {
+        session.accept_linearizable(&checkpoint)?;
+    }
     let chain = session.chain.clone();
     let names = names.to_vec();
     let at_tree_size = reading.at_tree_size;

@@ -2,7 +2,7 @@
 //!
 //! The indexes or the log show which names exist, and the map proves the latest version of each name. Names are
 //! proven page by page in log order, so that the versions in one response share few transactions. All pages are read
-//! at the size that the log had when the listing started.
+//! at the size that the log had when the listing started, so only the first request has to be linearizable.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,7 +24,7 @@ use super::{id_of, latest, refusals};
 use crate::cause_key::NODE_BEHIND;
 use crate::entries;
 use crate::failure::Failure;
-use crate::index::{self, RequiredAnswers};
+use crate::index::{self, IndexPolicy, RequiredAnswers};
 use crate::progress::Progress;
 use crate::session::{Session, rejected};
 
@@ -39,6 +39,9 @@ pub struct ListOptions<'a> {
     pub own_key: Option<&'a dyn Signer>,
     /// Reads the whole log instead of the indexes, which proves that no name is missing.
     pub without_index: bool,
+    /// Relies on the index of one institution if no second index responds. That institution could then omit a name
+    /// unnoticed. By default, the call reads the log instead, or fails with `TOO_FEW_INDEXES` if that would take long.
+    pub trust_one_index: bool,
     /// Lists the values even if the author's key is revoked. By default, the call fails with `AUTHOR_REVOKED`.
     pub allow_revoked: bool,
 }
@@ -51,6 +54,8 @@ pub async fn list(
     options: ListOptions<'_>,
     progress: &dyn Progress,
 ) -> Result<Listing, Failure> {
+    let checkpoint = latest::checkpoint(session).await?;
+    let session = &session.local();
     let id = id_of(session, author).await?.to_bytes();
     let record = proven(session, NAMESPACE, &id).await?;
     let mut listing = Listing::new(id, record, options.prefix);
@@ -60,7 +65,6 @@ pub async fn list(
             .await?
             .name;
     }
-    let checkpoint = session.checkpoint_without_going_back().await?;
     listing.latest_as_of_ms = checkpoint.latest_as_of_ms();
     let size = checkpoint.header().tree_size;
     let mut search = Search {
@@ -76,7 +80,11 @@ pub async fn list(
         listed: BTreeSet::new(),
     };
     progress.begin("entries, searched for names");
-    let mut indexes = RequiredAnswers::best_first(session, options.without_index);
+    let policy = IndexPolicy {
+        without_index: options.without_index,
+        trust_one_index: options.trust_one_index,
+    };
+    let mut indexes = policy.best_first(session, &search.checkpoint);
     let mut start_leaf = 0;
     while start_leaf < size {
         match indexes.split_first() {
@@ -84,7 +92,10 @@ pub async fn list(
                 Some(next_leaf) => start_leaf = next_leaf,
                 None => indexes = fewer,
             },
-            None => start_leaf = search.add_from_log(start_leaf).await?,
+            None => {
+                policy.check_log_fallback(session, &search.checkpoint, start_leaf)?;
+                start_leaf = search.add_from_log(start_leaf).await?;
+            }
         }
         progress.at(start_leaf.min(size), size);
     }

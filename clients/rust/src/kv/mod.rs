@@ -2,7 +2,8 @@
 //! proof of the latest version of a name, or of all versions.
 //!
 //! [`get`] and [`history`] trust no node. [`list`] and [`watch`] report the evidence that their results are complete.
-//! The ledger's rule is in `cairn_ledger::apps::kv`.
+//! All reads except watches are linearizable, unless the session is [local](Session::local). The ledger's rule is in
+//! `cairn_ledger::apps::kv`.
 
 mod latest;
 mod link;
@@ -199,6 +200,7 @@ async fn of_node(
         name: name.to_owned(),
         from_version,
         min_tree_size: session.known_tree_size(),
+        local: session.is_local(),
     };
     let proof = if is_history {
         let answer = client.list_versions(versions(0)).await;
@@ -210,6 +212,7 @@ async fn of_node(
                 author,
                 name,
                 min_tree_size: session.known_tree_size(),
+                local: session.is_local(),
             })
             .await;
         answer.map_err(failed)?.into_inner().proof
@@ -220,6 +223,7 @@ async fn of_node(
         return Err(Failure::invalid_proof(message).into());
     }
     let mut verified = verified(session, link, &mut proof).await?;
+    session.accept_linearizable(&verified.checkpoint)?;
     // The latest version is proven, and each page has to come nearer to the first, so this ends.
     let mut next = verified
         .versions

@@ -17,9 +17,10 @@ use tokio::time::{Instant, sleep_until};
 
 use super::{id_of, own, refusals};
 use crate::cause_key::{HISTORY_CHANGED, NODE_BEHIND, WRONG_ANSWER};
+use crate::close::Closer;
 use crate::entries;
 use crate::failure::{Failure, FailureKind};
-use crate::index::{self, IndexSearch, RequiredAnswers};
+use crate::index::{self, IndexPolicy, IndexSearch, RequiredAnswers};
 use crate::nodes::Backoff;
 use crate::session::{MinTreeSize, Session, ledger_client};
 
@@ -42,6 +43,9 @@ pub struct WatchOptions {
     pub own_key: Option<Arc<dyn Signer>>,
     /// Reads the whole log instead of the indexes, which proves that no change is missing.
     pub without_index: bool,
+    /// Relies on the index of one institution if no second index responds. That institution could then omit a change
+    /// unnoticed. By default, the watch reads the log instead, or fails with `TOO_FEW_INDEXES` if that would take long.
+    pub trust_one_index: bool,
     /// Continues even if the author's key is revoked. By default, the watch fails with `AUTHOR_REVOKED`.
     pub allow_revoked: bool,
 }
@@ -57,6 +61,7 @@ pub struct Watch {
     next_round_at: Instant,
     /// Whether a revocation was delivered, which a later change of the key may have ended.
     may_be_revoked: bool,
+    closer: Closer,
 }
 
 /// Watches an author's register. `author` is an author's id, or any key that the author has signed with.
@@ -65,6 +70,7 @@ pub async fn watch(
     author: &Hash,
     options: WatchOptions,
 ) -> Result<Watch, Failure> {
+    let session = &session.local();
     let author = id_of(session, author).await?;
     let record = author_record(session, &author, options.allow_revoked).await?;
     let follower = Follower::new(
@@ -83,15 +89,29 @@ pub async fn watch(
         indexes: &[],
         next_round_at: Instant::now(),
         may_be_revoked: false,
+        closer: Closer::default(),
     })
 }
 
 impl Watch {
+    /// Returns a handle with which another thread or task can end this watch. The session stays open.
+    pub fn closer(&self) -> Closer {
+        self.closer.clone()
+    }
+
     /// Waits for the next change. [`Event::Current`] follows when the watch has caught up, and then about every 10 s.
     ///
     /// Fails with `OLD_ANSWER` if no node has a recent certificate, and with `HISTORY_CHANGED` if the ledger does not
     /// continue what the watch has seen. After a failure, or if the future is dropped, the next call skips nothing.
+    ///
+    /// Fails with `SESSION_CLOSED` if the watch or its session is closed.
     pub async fn next(&mut self) -> Result<Change, Failure> {
+        let session = self.session.closer();
+        let watch = self.closer();
+        session.run(watch.run(Box::pin(self.next_change()))).await
+    }
+
+    async fn next_change(&mut self) -> Result<Change, Failure> {
         if self.may_be_revoked {
             author_record(&self.session, &self.author, self.options.allow_revoked).await?;
             self.may_be_revoked = false;
@@ -152,10 +172,17 @@ impl Watch {
         sleep_until(self.next_round_at).await;
         let checkpoint = self.session.checkpoint_without_going_back().await?;
         let path = self.consistency_path(&checkpoint).await?;
+        self.indexes = self.policy().best_first(&self.session, &checkpoint);
         self.follower.begin_round(checkpoint, &path)?;
         self.next_round_at = Instant::now() + POLL_INTERVAL;
-        self.indexes = RequiredAnswers::best_first(&self.session, self.options.without_index);
         Ok(())
+    }
+
+    fn policy(&self) -> IndexPolicy {
+        IndexPolicy {
+            without_index: self.options.without_index,
+            trust_one_index: self.options.trust_one_index,
+        }
     }
 
     /// Proves that the checkpoint extends the cursor's log. If no node can, the cursor is from another history.
@@ -198,6 +225,10 @@ impl Watch {
                 return Ok(());
             }
             self.indexes = &self.indexes[1..];
+        }
+        if let Some(checkpoint) = self.follower.checkpoint() {
+            self.policy()
+                .check_log_fallback(&self.session, checkpoint, start_leaf)?;
         }
         let page = entries::page(&self.session, start_leaf, u32::MAX, true).await?;
         Ok(self.follower.add_entries(page.verified, page.entries)?)

@@ -3,10 +3,12 @@
 //! Of each node, the most informative event is kept: a reason that the node gave says more than a broken
 //! connection, and that says more than silence.
 
+use cairn_net::tls_fault::causes;
 use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
 use crate::nodes::faults::Fault;
+use crate::nodes::members_only::is_from_replica;
 use crate::nodes::not_grpc::NotGrpc;
 
 /// The failed attempts of one call.
@@ -27,6 +29,8 @@ struct Attempt {
 /// How informative an event is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Priority {
+    /// A replica always refuses such a call, so the cause of a failure is at the members.
+    Replica,
     Silence,
     Connection,
     Answer,
@@ -37,11 +41,16 @@ impl AttemptLog {
     /// Notes what happened at a node, with the permanent `fault` behind it, if there is one.
     pub(crate) fn note(&mut self, node: &str, status: &Status, fault: Option<Fault>) {
         let reason = status.get_details_error_info().map(|info| info.reason);
-        let weight = match status.code() {
-            _ if reason.is_some() => Priority::Reason,
-            Code::Cancelled | Code::DeadlineExceeded => Priority::Silence,
-            _ if std::error::Error::source(status).is_some() => Priority::Connection,
-            _ => Priority::Answer,
+        let weight = if is_from_replica(status) {
+            Priority::Replica
+        } else if reason.is_some() {
+            Priority::Reason
+        } else if is_silence(status) {
+            Priority::Silence
+        } else if std::error::Error::source(status).is_some() {
+            Priority::Connection
+        } else {
+            Priority::Answer
         };
         let text = match (&fault, &reason) {
             (Some(fault), _) => fault.message.clone(),
@@ -110,6 +119,14 @@ impl AttemptLog {
             None => format!("{cause}{lines}"),
         }
     }
+}
+
+/// Whether a call, or a ping of its connection, got no response in time.
+pub(crate) fn is_silence(status: &Status) -> bool {
+    let is_timeout = matches!(status.code(), Code::Cancelled | Code::DeadlineExceeded);
+    let mut http_errors = causes(status).filter_map(|cause| cause.downcast_ref::<hyper::Error>());
+    status.get_details_error_info().is_none()
+        && (is_timeout || http_errors.any(hyper::Error::is_timeout))
 }
 
 /// The error message of a node or of its connection.

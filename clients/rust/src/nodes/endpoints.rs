@@ -21,6 +21,11 @@ use crate::settings::{REPLICA, Settings, Tls};
 
 /// Timeout for a connection; after it, the next node is tried.
 pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
+/// A connection with a call in progress is pinged after this much silence. Only a ping tells a slow call from a
+/// connection that a firewall or a proxy has forgotten.
+const PING_INTERVAL: Duration = Duration::from_secs(5);
+/// A connection is dropped if a ping gets no response for this long. A ping can queue behind a large request.
+const PING_TIMEOUT: Duration = Duration::from_secs(10);
 /// HTTP/2 flow-control window, in bytes.
 const WINDOW: u32 = 8 << 20;
 
@@ -47,6 +52,9 @@ pub(crate) fn of(settings: &Settings) -> Result<Vec<(String, Endpoint)>, Failure
         };
         let endpoint = endpoint
             .connect_timeout(CONNECT_TIMEOUT)
+            // Together at most half of a call's timeout, which leaves the other half for a new connection.
+            .http2_keep_alive_interval(PING_INTERVAL.min(settings.timeout / 6))
+            .keep_alive_timeout(PING_TIMEOUT.min(settings.timeout / 3))
             .initial_stream_window_size(WINDOW)
             .initial_connection_window_size(WINDOW)
             .tcp_nodelay(true);

@@ -1,5 +1,5 @@
 //! Faults of connections that no retry fixes: a certificate that one side does not accept,
-//! TLS on one side only, and a server that is no node.
+//! TLS on one side only, a server that is no node, and a replica where the call needs a member.
 
 use std::error::Error;
 use std::io::{self, ErrorKind};
@@ -13,6 +13,7 @@ use tonic::Status;
 use tonic::codegen::http::{StatusCode, Uri};
 
 use crate::cause::Cause;
+use crate::nodes::members_only::{MEMBERS_ONLY, is_from_replica};
 use crate::nodes::not_grpc::NotGrpc;
 
 /// How long a server may take to show what it speaks.
@@ -43,6 +44,10 @@ pub(crate) enum Diagnosis {
 /// Finds out what is behind an error of the connection to `node`.
 pub(crate) async fn diagnose(node: &str, status: &Status) -> Option<Diagnosis> {
     let permanent = |cause, message| Diagnosis::Permanent(Fault { cause, message });
+    if is_from_replica(status) {
+        let message = format!("{} ({MEMBERS_ONLY})", status.message());
+        return Some(permanent(None, message));
+    }
     if let Some(answer) = NotGrpc::behind(status) {
         return (answer.is_permanent()).then(|| permanent(None, answer.to_string()));
     }

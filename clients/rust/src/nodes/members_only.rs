@@ -14,12 +14,15 @@ use cairn_ledger::data::inbox::MEMBER_HEADER;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
-use tonic::transport::Channel;
 use tonic::{Code, Request, Status};
 use tonic_types::{ErrorDetails, StatusExt as _};
 
+use crate::nodes::Channel;
+
 /// The reason with which a replica refuses a method.
-const MEMBERS_ONLY: &str = "MEMBERS_ONLY";
+pub(crate) const MEMBERS_ONLY: &str = "MEMBERS_ONLY";
+
+const HAS_RESPONDED: &str = "a read replica has responded at this address";
 
 /// A connection to a node that is no replica.
 #[derive(Debug, Clone)]
@@ -62,6 +65,11 @@ impl Role {
         self.has_shown_replica.store(true, Ordering::Relaxed);
     }
 
+    /// Whether the node is known to be a replica.
+    pub(crate) fn is_replica(&self) -> bool {
+        self.is_named_as_replica || self.has_shown_replica.load(Ordering::Relaxed)
+    }
+
     /// `channel`, if its node is no replica.
     pub(crate) async fn confirm(
         &self,
@@ -69,12 +77,10 @@ impl Role {
         timeout: Duration,
     ) -> Result<MemberChannel, Status> {
         if self.is_named_as_replica {
-            return Err(refusal("this node is configured as a replica, and"));
+            return Err(refusal("this node is configured as a replica"));
         }
         if self.has_shown_replica.load(Ordering::Relaxed) {
-            return Err(refusal(
-                "a read replica has responded at this address, so it",
-            ));
+            return Err(refusal(HAS_RESPONDED));
         }
         if let Some(known) = self.confirmed().clone() {
             return Ok(known);
@@ -87,6 +93,7 @@ impl Role {
             Ok(answer) => answer.into_parts().0,
             // A member that sheds reads still takes entries.
             Err(status) if is_from_member(&status) => status.metadata().clone(),
+            Err(status) if is_from_replica(&status) => return Err(refusal(HAS_RESPONDED)),
             // No honest node says this of a status, and the caller would take it for the answer to its own question.
             Err(status) if status.code() == Code::NotFound => {
                 return Err(Status::unavailable(
@@ -107,8 +114,9 @@ impl Role {
 
 /// The error for an address that gets no bodies. It is that of a replica, so the caller goes on to the next node.
 fn refusal(why: &str) -> Status {
-    let message =
-        format!("{why} gets no entries and no requests of the inbox; also specify a member's node");
+    let message = format!(
+        "{why}, and replicas do not serve registers, entries or the inbox; also specify a member's node"
+    );
     let details = ErrorDetails::with_error_info(MEMBERS_ONLY, "cairn", []);
     Status::with_error_details(Code::Unavailable, message, details)
 }

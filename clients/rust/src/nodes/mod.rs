@@ -4,21 +4,24 @@
 //! response, or an error that a retry cannot fix, the client queries each other node once. `selector` checks whether
 //! a response is recent, and `session` checks whether it is true.
 //!
+//! A connection can go silent without closing. HTTP/2 pings end the calls on such a connection, and after any
+//! silence, later calls use new connections.
+//!
 //! | file | content |
 //! |---|---|
 //! | `selector` | which node gets a call |
 //! | `endpoints`, `hosts` | addresses and TLS certificates; the nodes behind a name with several addresses |
-//! | `path_prefix`, `not_grpc` | nodes below a path of a proxy; responses that did not come from a node |
+//! | `channel`, `not_grpc` | what every request passes through; responses that did not come from a node |
 //! | `members_only` | ensures that replicas receive no bodies and no inbox requests |
 //! | `attempts`, `faults` | what went wrong at each node; faults that no retry fixes |
 
 mod attempts;
+mod channel;
 mod endpoints;
 mod faults;
 mod hosts;
 pub(crate) mod members_only;
 pub(crate) mod not_grpc;
-mod path_prefix;
 pub(crate) mod selector;
 
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
@@ -29,20 +32,23 @@ use futures::StreamExt as _;
 use futures::future::join_all;
 use futures::stream::FuturesUnordered;
 use tokio::time::{Instant, sleep, timeout};
-use tonic::transport::{Channel, Endpoint};
+use tonic::transport::Endpoint;
 use tonic::{Code, Status, Streaming};
 use tonic_types::StatusExt as _;
 
+use crate::close::{self, Closer};
 use crate::failed_nodes::FailedNodes;
 use crate::failure::Failure;
 use crate::nodes::attempts::AttemptLog;
 use crate::nodes::hosts::Host;
-use crate::nodes::members_only::{MemberChannel, Role, is_from_replica};
+use crate::nodes::members_only::{MEMBERS_ONLY, MemberChannel, Role, is_from_replica};
 use crate::nodes::not_grpc::NotGrpc;
-use crate::settings::{REPLICA, Settings};
+use crate::settings::{MAX_TIMEOUT, REPLICA, Settings};
 use crate::system;
 
+pub(crate) use attempts::is_silence;
 pub use cairn_net::address::implies_tls;
+pub use channel::Channel;
 
 /// Connections to each address. The second is opened only if the first has an old answer or none of what was
 /// asked for: behind a load balancer, it leads to another node.
@@ -114,6 +120,7 @@ pub struct Nodes {
     notified: AtomicBool,
     show_waiting: Option<fn(&str)>,
     failed_nodes: FailedNodes,
+    closer: Closer,
 }
 
 impl Nodes {
@@ -142,10 +149,11 @@ impl Nodes {
                 }
             }
         }
+        let closer = Closer::default();
         let links = (0..CONNECTIONS).flat_map(|_| &nodes);
         let connect = |&(name, host): &(usize, Option<&Host>)| {
             let (url, endpoint) = &endpoints[name];
-            (url.clone(), path_prefix::channel(endpoint, host))
+            (url.clone(), Channel::new(endpoint, host, &closer))
         };
         let label = |&(name, host): &(usize, Option<&Host>)| match host {
             Some(host) => format!("{} ({host})", endpoints[name].0),
@@ -159,11 +167,37 @@ impl Nodes {
             labels: nodes.iter().map(label).collect(),
             silent_at_ms: nodes.iter().map(|_| AtomicU64::new(0)).collect(),
             asked: AtomicUsize::new(0),
-            timeout: settings.timeout,
+            timeout: settings.timeout.min(MAX_TIMEOUT),
             notified: AtomicBool::new(false),
             show_waiting: settings.show_waiting,
             failed_nodes: settings.failed_nodes.clone(),
+            closer,
         }
+    }
+
+    /// Ends all calls, and drops all connections.
+    pub(crate) fn close(&self) {
+        self.closer.close();
+        self.disconnect_all();
+    }
+
+    pub(crate) fn closer(&self) -> &Closer {
+        &self.closer
+    }
+
+    /// Makes later calls at this link use a new connection, which may lead to another node.
+    pub(crate) fn disconnect(&self, link: Link) {
+        self.role(link).forget();
+        self.all[link.0].1.disconnect();
+    }
+
+    fn disconnect_all(&self) {
+        (0..self.links()).for_each(|link| self.disconnect(Link(link)));
+    }
+
+    /// Whether every node is known to be a replica.
+    pub(crate) fn are_all_replicas(&self) -> bool {
+        self.roles.iter().all(Role::is_replica)
     }
 
     /// The overall timeout of a call.
@@ -328,6 +362,7 @@ impl Nodes {
             answers.push(async move {
                 let answer = answer.await;
                 if answer.is_err() {
+                    self.disconnect(link);
                     self.silent_at_ms[self.number(link)].store(system::now_ms(), Ordering::Relaxed);
                 }
                 Some((link, answer.ok()?.ok()?))
@@ -361,7 +396,7 @@ impl Nodes {
         }
     }
 
-    /// How long one node may take for an answer.
+    /// How long one node may take for an answer. A single node gets all the time, as long as it responds to pings.
     pub(crate) fn answer_timeout(&self, backoff: &Backoff) -> Duration {
         match self.count() {
             1 => backoff.left(),
@@ -373,8 +408,8 @@ impl Nodes {
         }
     }
 
-    /// Leaves a link that failed, after a pause. Fails after the timeout, or at once if no node can be
-    /// reached with these settings.
+    /// Leaves a link that failed, after a pause. Fails after the timeout, or at once if the session is closed or no
+    /// node can serve the call with these settings.
     pub(crate) async fn leave(
         &self,
         what: &str,
@@ -382,9 +417,17 @@ impl Nodes {
         status: &Status,
         backoff: &mut Backoff,
     ) -> Result<(), Failure> {
+        if self.closer.is_closed() {
+            return Err(close::failure().during(what));
+        }
+        // Whatever has forgotten this connection has probably forgotten the others too.
+        if is_silence(status) {
+            self.disconnect_all();
+        }
         self.role(link).forget();
         self.note_error(link, status);
-        let (node, attempts) = (&self.labels[self.number(link)], &mut backoff.attempts);
+        let node = &self.labels[self.number(link)];
+        let attempts = &mut backoff.attempts;
         match faults::diagnose(self.url(link), status).await {
             Some(faults::Diagnosis::Permanent(fault)) => attempts.note(node, status, Some(fault)),
             Some(faults::Diagnosis::Passing(answer)) => attempts.note(node, &answer.into(), None),
@@ -396,6 +439,9 @@ impl Nodes {
             let failure = Failure::failed(format!("{what}: {}", attempts.describe(None)));
             return Err(match fault.cause.clone() {
                 Some(cause) => failure.because(cause),
+                None if self.are_all_replicas() => failure
+                    .with_named_key(MEMBERS_ONLY)
+                    .in_chinese("只读副本不提供这项服务。请在设置中添加一家成员机构的节点。"),
                 None => failure,
             });
         }
@@ -406,7 +452,8 @@ impl Nodes {
             show(&text);
         }
         self.move_on(link);
-        if backoff.pause().await {
+        let pause = self.closer.run(async { Ok(backoff.pause().await) });
+        if pause.await.map_err(|failure| failure.during(what))? {
             if self.count() > 1 && is_fault_of_node(status) {
                 self.report_failed(link, &Failure::from(status.clone()).during(what));
             }
@@ -449,7 +496,7 @@ impl Backoff {
     /// Starts the timeout now.
     pub fn new(timeout: Duration) -> Backoff {
         Backoff {
-            deadline: Instant::now() + timeout,
+            deadline: Instant::now() + timeout.min(MAX_TIMEOUT),
             failed: None,
             pause: FIRST_PAUSE,
             attempts: AttemptLog::default(),
@@ -493,8 +540,9 @@ pub fn is_retryable(status: &Status) -> bool {
     let reason = status.get_details_error_info().map(|info| info.reason);
     let has_retry_delay = status.get_details_retry_info().is_some();
     let code = code_name(status.code() as usize);
-    // What is not gRPC comes from no node, so it is no refusal.
+    // What is not gRPC comes from no node, so it is no refusal. A member serves what a replica refuses.
     NotGrpc::behind(status).is_some()
+        || is_from_replica(status)
         || is_temporary(code, &reason.unwrap_or_default(), has_retry_delay)
 }
 

@@ -1,7 +1,7 @@
 //! Recognises answers that are not gRPC, such as the error page of a proxy.
 //!
-//! tonic reads such a page as a damaged message, and keeps the HTTP status only in the text of its error. A
-//! `Channel` offers no other way to it. The tests of the command (`slow::failover::proxies`) fail if that text changes.
+//! tonic reads such a page as a damaged message, and keeps the HTTP status only in the text of its error.
+//! The tests of the command (`slow::failover::proxies`) fail if that text changes.
 
 use std::error::Error as _;
 use std::fmt;

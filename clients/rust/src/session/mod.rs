@@ -2,19 +2,19 @@
 //!
 //! The caller pins the chain id, which never comes from a node. A session verifies certificates and proofs before it
 //! returns them. `nodes::selector` chooses the node, `epochs` fetches changes of members, `receipts` fetches proofs,
-//! and `submit` submits entries. `own_writes` makes reads cover the session's writes, and `dates` finds the receipt
-//! with the earliest date.
+//! and `submit` submits entries. `own_writes` makes reads cover the session's writes, `linearizable` makes them cover
+//! everybody's writes, and `dates` finds the receipt with the earliest date.
 
 mod dates;
 mod epochs;
+mod linearizable;
 mod opinions;
 pub mod outbox;
 mod own_writes;
 mod receipts;
 
-use std::future::poll_fn;
 use std::path::Path;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -35,22 +35,24 @@ use futures::future::BoxFuture;
 use http_body_util::{BodyExt as _, Limited};
 use tokio::time::{sleep, timeout};
 use tonic::body::Body;
-use tonic::codegen::{Service as _, http};
-use tonic::transport::Channel;
+use tonic::codegen::http;
 use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, StatusExt as _};
+use tower::ServiceExt as _;
 
 use crate::age::{Age, is_old};
 use crate::cause::Cause;
 use crate::cause_key::{HISTORY_CHANGED, NODE_BEHIND, WRONG_ANSWER};
+use crate::close::Closer;
 use crate::failure::{Failure, FailureKind};
 use crate::file;
 use crate::nodes::not_grpc::NotGrpc;
 use crate::nodes::selector::{Dated, NodeSelector, Probe, UNCERTIFIED, with_sources};
-use crate::nodes::{Backoff, CallError, Link, Nodes, is_retryable};
+use crate::nodes::{Backoff, CallError, Channel, Link, Nodes, is_retryable};
 use crate::session::outbox::Outbox;
 use crate::session::own_writes::OwnWrites;
 use crate::settings::Settings;
+use crate::system;
 
 pub use own_writes::MinTreeSize;
 
@@ -66,6 +68,9 @@ const FIRST_NODE_TIMEOUT: Duration = Duration::from_secs(1);
 /// A read of something that can change, such as a value in the map or the newest checkpoint, fails if the response's
 /// certificate is older than [`Settings::max_age`]. Such a read also reflects every entry that the session has
 /// successfully submitted before (read-your-writes). Receipts and the outcomes of entries never become stale.
+///
+/// From edition 11, reads of registers and of a document's absence are also linearizable: they see every write that was
+/// certified before the read began. [`Settings::local`] and [`Session::local`] give that up, to work without a quorum.
 #[derive(Debug, Clone)]
 pub struct Session {
     /// The chain that the caller pinned.
@@ -79,6 +84,9 @@ pub struct Session {
     tree_size: Arc<AtomicU64>,
     /// The latest epoch of a verified certificate.
     epoch: Arc<AtomicU64>,
+    /// The latest edition of a verified certificate.
+    edition: Arc<AtomicU32>,
+    is_local: bool,
     own_writes: Arc<Mutex<OwnWrites>>,
     max_age: Option<Duration>,
     /// A certificate from this time or later is accepted at any age, because the caller asks about nothing later.
@@ -108,6 +116,8 @@ pub async fn connect(settings: &Settings) -> Result<Session, Failure> {
         ledger_ms: Arc::default(),
         tree_size: Arc::default(),
         epoch: Arc::default(),
+        edition: Arc::default(),
+        is_local: settings.reads_locally(),
         own_writes: Arc::default(),
         max_age: settings.max_age,
         period_end_ms: None,
@@ -201,6 +211,17 @@ impl Session {
         self.selector.nodes.timeout()
     }
 
+    /// Ends all calls and watches of this session and its clones, which then fail with the cause key `SESSION_CLOSED`.
+    /// A write that is in progress has an unknown outcome. Any thread can call this method.
+    pub fn close(&self) {
+        self.selector.nodes.close();
+    }
+
+    /// The handle that [`Session::close`] closes.
+    pub fn closer(&self) -> Closer {
+        self.selector.nodes.closer().clone()
+    }
+
     /// If the last response was stale, returns the time as of which that response holds, in milliseconds since 1970.
     /// A response is stale if no node had a recent certificate, so later events are unknown.
     pub fn old_since_ms(&self) -> Option<u64> {
@@ -208,18 +229,20 @@ impl Session {
     }
 
     /// Returns the same session, for work that does not depend on the current state. The returned session accepts
-    /// certificates of any age, including certificates from before the session's own writes.
+    /// certificates of any age, including certificates from before the session's own writes, and reads locally.
     #[must_use]
     pub fn at_any_age(&self) -> Session {
         self.for_period_ending(Some(0))
     }
 
     /// Returns the same session, for queries about the time before `end_ms`. The returned session accepts a
-    /// certificate from that time or later at any age. `None` stands for a period that lasts until now.
+    /// certificate from that time or later at any age. `None` stands for a period that lasts until now. If the
+    /// period has ended, the returned session reads locally.
     #[must_use]
     pub fn for_period_ending(&self, end_ms: Option<u64>) -> Session {
         Session {
             period_end_ms: self.period_end_ms.into_iter().chain(end_ms).min(),
+            is_local: self.is_local || end_ms.is_some_and(|end_ms| end_ms <= system::now_ms()),
             ..self.clone()
         }
     }
@@ -253,6 +276,7 @@ impl Session {
     /// After a restart, the log may be smaller than one that was verified.
     pub(crate) fn forget_tree_size(&self) {
         self.tree_size.store(0, Ordering::Relaxed);
+        self.edition.store(0, Ordering::Relaxed);
         self.forget_certified_writes();
     }
 
@@ -398,12 +422,10 @@ impl Session {
     /// Fetches a resource that a node serves over plain HTTP instead of gRPC.
     pub async fn page(&self, path: &str) -> Result<Bytes, Failure> {
         let what = format!("getting {path}");
-        self.retry(&what, async |mut channel| {
+        self.retry(&what, async |channel| {
             let request = http::Request::get(path).body(Body::empty());
             let request = request.map_err(|error| Status::invalid_argument(error.to_string()))?;
-            let failed = |error: tonic::transport::Error| Status::from_error(error.into());
-            poll_fn(|cx| channel.poll_ready(cx)).await.map_err(failed)?;
-            let answer = channel.call(request).await.map_err(failed)?;
+            let answer = channel.oneshot(request).await.map_err(Status::from_error)?;
             if let Some(error) = Status::from_header_map(answer.headers()) {
                 return Err(error);
             }
@@ -515,6 +537,8 @@ impl Session {
             self.forget_tree_size();
         }
         self.tree_size.fetch_max(size, Ordering::Relaxed);
+        self.edition
+            .fetch_max(checkpoint.header().rules_version, Ordering::Relaxed);
     }
 
     /// The latest time in a certificate that this session has verified. Requests a certificate if the session has

@@ -7,11 +7,10 @@ use std::time::Duration;
 use futures::StreamExt as _;
 use tokio::time::sleep;
 use tonic::Status;
-use tonic::transport::Channel;
 
 use crate::age::is_old;
 use crate::failure::Failure;
-use crate::nodes::Link;
+use crate::nodes::{Channel, Link};
 use crate::session::Session;
 
 /// A node may get a certificate a moment after another one. It is asked again after these pauses.

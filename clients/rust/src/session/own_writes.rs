@@ -26,6 +26,7 @@ use crate::ids::EntryKey;
 use crate::nodes::selector::Dated;
 use crate::nodes::{Backoff, CallError, Link};
 use crate::session::Session;
+use crate::session::linearizable::READ_NOT_CONFIRMED;
 use crate::system;
 
 /// The reason with which a node says that its log is shorter than a request needs.
@@ -34,7 +35,7 @@ const SIZE_NOT_REACHED: &str = "SIZE_NOT_REACHED";
 /// What a session has written.
 #[derive(Debug, Default)]
 pub(super) struct OwnWrites {
-    /// A log of this size is proven to cover the certified writes.
+    /// A log of this size is proven to cover the certified writes, and the results of linearizable reads.
     tree_size: u64,
     /// By node: the committed write with the highest claimed leaf, and the latest one. A log with both has the others.
     committed: BTreeMap<usize, Vec<Committed>>,
@@ -130,7 +131,13 @@ impl Session {
                 value,
             })
         };
-        self.selector.ask_newest(what, dated).await
+        let response = self.selector.ask_newest(what, dated).await;
+        response.map_err(|failure| match failure.cause_key() {
+            READ_NOT_CONFIRMED => failure
+                .because(Cause::NotLinearizable)
+                .in_chinese("在线的成员机构不够，无法确认最新状态，结果不明。请稍后再试。"),
+            _ => failure,
+        })
     }
 
     /// Prepares the retry of a read for which the node at `link` is behind.
@@ -170,6 +177,12 @@ impl Session {
             }
             _ => {}
         }
+    }
+
+    /// Makes all later reads cover a verified log of this size.
+    pub(super) fn cover_from_now_on(&self, tree_size: u64) {
+        let mut own = self.own_writes();
+        own.tree_size = own.tree_size.max(tree_size);
     }
 
     /// A disaster recovery may have dropped the certified writes.

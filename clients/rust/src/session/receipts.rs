@@ -1,6 +1,7 @@
 //! Fetches and verifies the proofs of values in the map, and of entries in the log.
 
 use bytes::Bytes;
+use cairn_ledger::apps::{evidence, kv};
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::verify::{self, VerifiedEntry, VerifiedValue, map_keys};
@@ -9,9 +10,11 @@ use cairn_proto::v1;
 use prost::Message;
 use tonic::Code;
 
+use crate::cause::Cause;
 use crate::cause_key::WRONG_ANSWER;
 use crate::failure::Failure;
 use crate::ids::EntryKey;
+use crate::nodes::members_only::MEMBERS_ONLY;
 use crate::nodes::{CallError, Link};
 use crate::session::{Session, false_proof, invalid_epoch_change, ledger_client};
 
@@ -57,7 +60,11 @@ impl Session {
         let ask = |link, min_tree_size| self.map_receipt_of(link, namespace, key, min_tree_size);
         let min = self.min_tree_size().await?;
         let read = self.read_current("querying the map", min, ask, |(_, value)| &value.checkpoint);
-        let (receipt, value) = read.await?;
+        let (receipt, value) = read.await.map_err(|failure| match failure.cause_key() {
+            // Replicas serve all of the map to local reads.
+            MEMBERS_ONLY => failure.because(Cause::NotLinearizable),
+            _ => failure,
+        })?;
         self.check_age(&value.checkpoint)?;
         Ok((receipt, value))
     }
@@ -91,6 +98,7 @@ impl Session {
             namespace: namespace.to_owned(),
             key: Bytes::copy_from_slice(key),
             min_tree_size,
+            local: self.is_local,
         };
         let mut client = ledger_client(self.selector().nodes.channel(link));
         let node = self.selector().nodes.url(link);
@@ -127,6 +135,10 @@ impl Session {
                 waiting_epoch: 0,
             });
             learned.map_err(|error| invalid_epoch_change(&error))?;
+        }
+        let is_absent_document = namespace == evidence::NAMESPACE && value.value.is_none();
+        if namespace == kv::NAMESPACE || is_absent_document {
+            self.accept_linearizable(&value.checkpoint)?;
         }
         Ok((receipt, value))
     }

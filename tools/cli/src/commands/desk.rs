@@ -47,7 +47,7 @@ pub async fn run(global: &Global, args: Args) -> Result<(), Failure> {
             Vec::new()
         },
         replicas: global.replicas.clone(),
-        idle_timeout: Duration::from_secs(args.unused * 60),
+        idle_timeout: Duration::from_secs(args.unused.saturating_mul(60)),
         timeout: global.timeout,
         max_age: global.max_age.0,
         failed_nodes: global.failed_nodes.clone(),

@@ -8,6 +8,7 @@ use cairn_audit::lottery::state::{Proven, found_draws, name_in};
 use cairn_client::authors::{self, AuthorNames};
 use cairn_client::entries;
 use cairn_client::failure::{Failure, FailureKind};
+use cairn_client::nodes::Channel;
 use cairn_client::session::{Session, lottery_client};
 use cairn_ledger::apps::lottery::UNCERTIFIED_NAMESPACE;
 use cairn_ledger::apps::lottery::facts::LotteryFacts;
@@ -17,7 +18,6 @@ use cairn_ledger::apps::lottery::others::{
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use tonic::Status;
-use tonic::transport::Channel;
 
 /// Maximum number of lotteries that a node returns at once.
 const PAGE: u32 = 100;

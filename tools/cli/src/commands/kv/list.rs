@@ -32,6 +32,10 @@ pub struct Args {
     /// Read the whole log, which proves that no name is missing, instead of relying on the nodes' indexes
     #[arg(long)]
     no_index: bool,
+    /// If the index of only one institution responds, rely on that index instead of reading the log. That
+    /// institution could omit a name unnoticed
+    #[arg(long)]
+    trust_one_index: bool,
     /// Write the public values to this CSV file. Pass - to write to standard output
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
@@ -112,6 +116,7 @@ impl Args {
         let mut options = ListOptions::default();
         options.prefix = self.prefix.as_deref().unwrap_or_default();
         options.without_index = self.no_index;
+        options.trust_one_index = self.trust_one_index;
         options.allow_revoked = self.whose.allow_revoked;
         options.own_key = key.as_ref().map(|key| key as &dyn Signer);
         let author = self.whose.author(global, session, options.own_key).await?;

@@ -32,15 +32,24 @@ pub struct Args {
     /// Read the whole log, which proves that no change is missing, instead of relying on the nodes' indexes
     #[arg(long)]
     no_index: bool,
+    /// If the index of only one institution responds, rely on that index instead of reading the log. That
+    /// institution could omit a change unnoticed
+    #[arg(long)]
+    trust_one_index: bool,
 }
 
 impl Args {
     /// Prints changes until it is stopped or fails.
     pub async fn run(self, global: &Global) -> Result<(), Failure> {
+        output::while_read(Box::pin(self.watch(global))).await
+    }
+
+    async fn watch(self, global: &Global) -> Result<(), Failure> {
         let mut options = WatchOptions::default();
         options.prefix = self.prefix.unwrap_or_default();
         options.cursor = self.cursor;
         options.without_index = self.no_index;
+        options.trust_one_index = self.trust_one_index;
         options.allow_revoked = self.whose.allow_revoked;
         options.own_key = (self.whose.own_key()?).map(|key| Arc::new(key) as Arc<dyn Signer>);
         let session = session::connect(&global.settings()?).await?;
