@@ -161,7 +161,7 @@ async fn watch(global: &Global, count: Option<u64>) -> Result<(), Failure> {
     let mut was_old = false;
     let mut left = count.unwrap_or(u64::MAX);
     while left > 0 {
-        match checkpoints.next().await? {
+        match output::while_read(checkpoints.next()).await? {
             Event::New(next) => {
                 if is_newer(&session, last.as_ref(), &next).await? {
                     let certificate = Certificate::of(&next);

@@ -104,7 +104,7 @@ impl Follow {
         }
         // Closing the copy moves its write-ahead log into the file.
         tokio::select! {
-            result = monitor.follow(self.metrics) => result,
+            result = output::while_read(monitor.follow(self.metrics)) => result,
             () = stop_signal() => Ok(()),
         }
     }

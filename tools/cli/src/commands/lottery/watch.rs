@@ -46,7 +46,7 @@ pub async fn run(global: &Global, args: Watch) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
     assurance::warn_about(&session, &args.id).await?;
     let mut screen = Screen::new(global, session.chain.clone());
-    watch(&session, &args.id, &mut screen).await
+    output::while_read(Box::pin(watch(&session, &args.id, &mut screen))).await
 }
 
 /// A time that the lottery waits for.
