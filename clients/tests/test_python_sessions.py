@@ -94,8 +94,9 @@ class Sessions(SessionTest):
         (replica,) = set(self.awaited) - set(self.nodes)
         alone = cairn.connect([replica], self.chain_id, timeout=math.inf)
         *register_reads, absence = self.reads(alone)
-        for read in [*register_reads, lambda: next(alone.watch(self.office))]:
-            self.assert_final(read, "MEMBERS_ONLY", "registers")
+        for read in register_reads:
+            self.assert_final(read, "MEMBERS_ONLY", "replicas do not serve registers")
+        self.assert_final(lambda: next(alone.watch(self.office)), "MEMBERS_ONLY", "a member's node")
         self.assert_final(absence, "MEMBERS_ONLY", "local=True")
         self.assertEqual(alone.document(RECORDED).value["author"], self.office)
         self.assertIsNone(cairn.connect([replica], self.chain_id, local=True).document(ABSENT).value)
