@@ -63,14 +63,14 @@ export async function forgetful(test, node) {
   return { url: `http://127.0.0.1:${server.address().port}`, forget };
 }
 
-/** A node that is behind: it repeats its first answer to each read, whatever log size is requested. It passes entries on. */
+/** A node that is behind: it repeats its first answer to each read, whatever consistency is requested. It passes entries on. */
 export function behind(test, node) {
   const known = new Map();
   return serve(test, async (asked, answer) => {
     const parts = [];
     for await (const part of asked) parts.push(part);
     const body = parts.length > 0 ? Buffer.concat(parts) : undefined;
-    const question = `${asked.url} ${body}`.replace(/[?&,]"?min_tree_size"?[=:]\d+/, "");
+    const question = `${asked.url} ${body}`.replace(/[?&,]"?(min_tree_size|local)"?[=:]\w+/g, "");
     if (!known.has(question) || asked.url.includes("wait_for")) {
       const from = await request(node + asked.url, { method: asked.method, body });
       known.set(question, [from.status, await from.text()]);

@@ -163,6 +163,19 @@ test("a waiting watch ends at a signal, at return and with its session, and the 
   }
 });
 
+test("many watches of a session all get a change, and closing some leaves the others running", async () => {
+  const ledger = await connect();
+  const author = net.key("registrar");
+  const watches = Array.from({ length: 12 }, () => ledger.watch(author.publicKey));
+  await Promise.all(watches.map(catchUp));
+  const delivered = watches.map(async (watch) => {
+    for await (const { versions } of watch) if (versions.length > 0) return versions[0].text;
+  });
+  await Promise.all(watches.slice(6).map((watch) => watch.return()));
+  await ledger.put("shared", "valid", author, PUBLIC);
+  assert.deepEqual(await Promise.all(delivered), [...Array(6).fill("valid"), ...Array(6).fill(undefined)]);
+});
+
 test("a close fails the calls that wait, and all later calls", async (t) => {
   const node = await hanging(t);
   const controller = new AbortController();

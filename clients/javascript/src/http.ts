@@ -13,8 +13,8 @@ const PROBE_MS = 3_000;
 /** A node may be silent because it is overloaded, so it gets no more probes than this. */
 const MAX_PROBES = 64;
 
-/** The requests to one node that are in flight, and an upper bound of the connections to it. */
-type Pool = { busy: number; size: number };
+/** The requests to one node that are in flight, and the most that have been in flight at once. */
+type Pool = { busy: number; peak: number; isProbing: boolean };
 
 /** By the node's URL. All sessions of a process share the pool of `fetch`. */
 const pools = new Map<string, Pool>();
@@ -26,22 +26,28 @@ export type Received = { response: Response; text: string };
 
 /** The complete response, or undefined if it does not arrive in time. Throws if the connection fails, or at a close. @internal */
 export async function send(request: Request, timeoutMs: number, lifetime: Lifetime): Promise<Received | undefined> {
-  const pool = pools.get(request.node) ?? { busy: 0, size: 0 };
+  const pool = pools.get(request.node) ?? { busy: 0, peak: 0, isProbing: false };
   pools.set(request.node, pool);
   pool.busy++;
-  pool.size = Math.max(pool.size, pool.busy);
+  pool.peak = Math.max(pool.peak, pool.busy);
   try {
     const received = await fetchWithin(request, timeoutMs, lifetime);
-    if (received) return received;
-    const idle = Math.min(pool.size - pool.busy, MAX_PROBES);
-    pool.size = pool.busy - 1;
-    // A browser's cache would hold back equal requests until the first one has its response.
-    const probe: Request = { node: request.node, path: PROBE_PATH, cache: "no-store" };
-    for (let count = 0; count < idle; count++) fetchWithin(probe, PROBE_MS, lifetime).catch(() => undefined);
-    return undefined;
+    if (!received && !pool.isProbing) probe(request.node, pool, lifetime);
+    return received;
   } finally {
     pool.busy--;
   }
+}
+
+function probe(node: string, pool: Pool, lifetime: Lifetime): void {
+  // Node.js frees a connection only a moment after its response, so requests in a row take turns on two connections.
+  const length = Math.min(2 * pool.peak, MAX_PROBES);
+  // A browser's cache would hold back equal requests until the first one has its response.
+  const request: Request = { node, path: PROBE_PATH, cache: "no-store" };
+  pool.isProbing = true;
+  Promise.allSettled(Array.from({ length }, () => fetchWithin(request, PROBE_MS, lifetime))).then(() => {
+    pool.isProbing = false;
+  });
 }
 
 async function fetchWithin({ node, path, body, headers, cache }: Request, timeoutMs: number, lifetime: Lifetime): Promise<Received | undefined> {

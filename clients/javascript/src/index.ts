@@ -7,6 +7,7 @@ export { type Fields, Key, SignedEntry } from "./entry.js";
 export { CairnError, InvalidProof, NotFound, Outdated, Refused, Unknown, Usage } from "./errors.js";
 export type { Bytes } from "./given.js";
 export type { IndexOptions } from "./indexes.js";
+export type { Signal } from "./lifetime.js";
 export type { Listing, ListOptions } from "./listing.js";
 export type { Reading } from "./own.js";
 export { type Certified, connect, type Ledger, type Options, type Recorded, type Recording, type Status } from "./ledger.js";

@@ -7,8 +7,14 @@ export const SESSION_CLOSED = "SESSION_CLOSED";
 /** The longest time of a timer. A timer with a longer time fires at once. */
 export const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
+/** An `AbortSignal`. That name would make the library's types depend on those of browsers or of Node.js. */
+export type Signal = {
+  readonly aborted: boolean;
+  addEventListener(type: "abort", listener: () => void, options: { once: boolean }): void;
+};
+
 /** Node.js warns about more than ten listeners of one signal, so all users of a signal share one listener. */
-const signalLifetimes = new WeakMap<AbortSignal, Lifetime>();
+const signalLifetimes = new WeakMap<Signal, Lifetime>();
 
 export class Lifetime {
   #isClosed = false;
@@ -20,7 +26,7 @@ export class Lifetime {
   }
 
   /** The lifetime that closes when the signal is aborted. Use it only as a parent, because it is shared. */
-  static fromSignal(signal: AbortSignal | undefined): Lifetime {
+  static fromSignal(signal: Signal | undefined): Lifetime {
     if (signal === undefined) return new Lifetime();
     if (typeof signal?.addEventListener !== "function") throw new Usage("signal must be the signal of an AbortController");
     const shared = signalLifetimes.get(signal);
@@ -73,7 +79,7 @@ export class Lifetime {
  * Yields the items of `open`, until the session closes, the signal is aborted, or `return` is called. The iteration then ends
  * without an error.
  */
-export function untilClosed<T>(session: Lifetime, signal: AbortSignal | undefined, open: (lifetime: Lifetime) => AsyncIterable<T>): AsyncGenerator<T> {
+export function untilClosed<T>(session: Lifetime, signal: Signal | undefined, open: (lifetime: Lifetime) => AsyncIterable<T>): AsyncGenerator<T> {
   // Otherwise a loop that restarts its watch would spin for ever.
   session.checkOpen();
   let lifetime: Lifetime | undefined;

@@ -5,12 +5,14 @@ import type { Fields, Key } from "./entry.js";
 import { CairnError, checked, InvalidProof, Unknown, Usage } from "./errors.js";
 import { id, wellFormed } from "./given.js";
 import { Indexes, type IndexOptions } from "./indexes.js";
+import type { Signal } from "./lifetime.js";
 import { certified, entriesAt, page } from "./log.js";
 import type { Judge } from "./nodes.js";
 import { ownBodies, type Reading } from "./own.js";
 import { Watcher } from "./program.js";
 import { withBytes } from "./proof.js";
 import { behind, CHECKPOINT } from "./recent.js";
+import type { Turns } from "./turns.js";
 
 /** The least time between two rounds. Members certify no more often under load. */
 const POLL_MS = 250;
@@ -24,7 +26,7 @@ export type WatchOptions = Reading & IndexOptions & {
   /** Resumes after the change with this cursor. By default, the watch starts at the author's first write. */
   cursor?: string | null;
   /** Ends the watch when the signal is aborted. */
-  signal?: AbortSignal;
+  signal?: Signal;
 };
 
 /** A version that was written or erased. The name hash and the leaf index together identify the version. */
@@ -74,7 +76,7 @@ export type Change = {
 type Step = { change?: Fields; searches?: Fields[]; leaves?: number[]; keys?: [string, string][]; ownValues?: [number, number][] };
 
 /** @internal */
-export async function* watch(connection: Connection, given: string, options: Omit<WatchOptions, "signal">): AsyncGenerator<Change> {
+export async function* watch(connection: Connection, turns: Turns, given: string, options: Omit<WatchOptions, "signal">): AsyncGenerator<Change> {
   const { prefix = "", cursor, ownKey, allowRevoked, withoutIndex, trustOneIndex, ...others } = options;
   const [unknown] = Object.keys(others);
   if (unknown !== undefined) throw new Usage(`${unknown} is unknown: the options are prefix, cursor, ownKey, allowRevoked, withoutIndex, trustOneIndex and signal`);
@@ -83,7 +85,7 @@ export async function* watch(connection: Connection, given: string, options: Omi
   const record = await authorRecord(connection, author, allowRevoked);
   const resumed = cursor === undefined || cursor === null ? undefined : wellFormed("the cursor", cursor);
   const watcher = checked(Usage, () => new Watcher(connection.known, author, record.file, wellFormed("the prefix", prefix), resumed, Boolean(ownKey)));
-  const transport = new Transport(connection, indexes, watcher, ownKey);
+  const transport = new Transport(connection, turns, indexes, watcher, ownKey);
   try {
     for (;;) {
       const change = await transport.next();
@@ -104,6 +106,7 @@ class Transport {
 
   constructor(
     private readonly connection: Connection,
+    private readonly turns: Turns,
     private readonly indexes: Indexes,
     private readonly watcher: Watcher,
     private readonly ownKey: Key | undefined,
@@ -130,8 +133,9 @@ class Transport {
       if (Object.keys(step).length === 0) {
         if (!isInterrupted) until = undefined;
         isInterrupted = false;
+        await nodes.lifetime.sleep(Math.min(POLL_MS, this.#nextRoundAt - Date.now()));
       }
-      await this.#fetch(step);
+      await this.turns.take(nodes.lifetime, () => this.#fetch(step));
     }
   }
 
@@ -154,7 +158,6 @@ class Transport {
 
   async #beginRound(): Promise<void> {
     const { known, nodes, recent } = this.connection;
-    await nodes.lifetime.sleep(Math.min(POLL_MS, this.#nextRoundAt - Date.now()));
     const judge = certified(known);
     const until = nodes.deadline();
     for (;;) {
