@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use cairn_client::cause::Cause;
+use cairn_client::cause_key::{NOT_CERTIFIED, UNDECIDED};
 use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::language::{Bilingual, Language};
 use cairn_client::terms::{CAUSE, REJECT_REASON};
@@ -168,7 +169,16 @@ impl DeskError {
                 let key = failure.cause_key();
                 let known = REJECT_REASON.get(key).or_else(|| CAUSE.get(key));
                 let known = known.map_or_else(|| CAUSE.name(failure.reason()), Bilingual::from);
-                Bilingual::new(failure.chinese().unwrap_or(known.zh), known.en)
+                let cause = Bilingual::new(failure.chinese().unwrap_or(known.zh), known.en);
+                if !failure.is_outcome_unknown() || matches!(key, UNDECIDED | NOT_CERTIFIED) {
+                    return cause;
+                }
+                // The cause alone may read like a refusal.
+                let outcome = CAUSE.name(UNDECIDED);
+                Bilingual::new(
+                    format!("{}\n{}", outcome.zh, cause.zh),
+                    format!("{}\n{}", outcome.en, cause.en),
+                )
             }
         }
     }
@@ -191,10 +201,7 @@ impl DeskError {
             return false;
         };
         failure.kind() == FailureKind::Unknown
-            || matches!(
-                failure.cause(),
-                Some(Cause::Undecided(_) | Cause::NoNode | Cause::OldAnswer(_))
-            )
+            || matches!(failure.cause(), Some(Cause::NoNode | Cause::OldAnswer(_)))
     }
 
     /// Whether the nodes in the settings are down or behind.
@@ -247,6 +254,15 @@ mod tests {
         let error = DeskError::from(failure().in_chinese("7-701 已被选定。").during("line 2"));
         assert!(error.has_chinese_reason());
         assert_eq!(error.headline().zh, "7-701 已被选定。");
+    }
+
+    #[test]
+    fn an_entry_that_may_be_recorded_is_never_shown_as_refused() {
+        let spent = Failure::refused("ALLOWANCE_SPENT", "the quota is spent");
+        let error = DeskError::from(spent.undecided([Default::default()]));
+        assert!(error.is_unknown());
+        let headline = error.headline().en;
+        assert!(headline.starts_with("It was submitted"), "{headline}");
     }
 
     #[test]

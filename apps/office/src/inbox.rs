@@ -17,6 +17,7 @@ use cairn_client::{clock, drafts, file, single};
 use cairn_ledger::engine::kinds::default_visibility;
 use cairn_ledger::entry::{Draft, Signer, read_draft};
 use cairn_ledger::hash::Hash;
+use cairn_ledger::runtime::idempotency;
 use cairn_proto::v1::{self, DraftAction, EntryKind, EntryState};
 
 use crate::lottery::files::tag_files::{self, TagFileError};
@@ -169,9 +170,11 @@ pub async fn waiting_draft(
 }
 
 /// The author's key, the kind and the hash of the body, which two drafts of the same entry share.
-fn content_of(entry: &v1::SignedEntry) -> Result<(Bytes, i32, Bytes), Failure> {
+fn content_of(entry: &v1::SignedEntry) -> Result<(Bytes, i32, Bytes, Option<Bytes>), Failure> {
     let envelope = drafts::envelope(entry)?;
-    Ok((envelope.author, envelope.kind, envelope.body_hash))
+    // Drafts with different idempotency keys are different requests.
+    let nonce = Some(envelope.nonce).filter(|nonce| idempotency::is_keyed(nonce));
+    Ok((envelope.author, envelope.kind, envelope.body_hash, nonce))
 }
 
 /// The draft as its author signed it.

@@ -24,11 +24,10 @@ export type Connection = {
   local: boolean;
   /** A local read: the newest proof of a value of the map, of any age, under a log of at least this size. */
   value(namespace: string, key: string, minTreeSize?: number): Promise<Proof>;
+  receipt(entryId: string): Promise<Proof>;
   submit(entry: SignedEntry, until: number): Promise<{ leaf_index: number }>;
   /** The proven id of each key's author, which never changes. */
   authorIds: Map<string, string>;
-  /** The proven approver of each author, or "". It never changes either. */
-  approvers: Map<string, string>;
 };
 
 /** The fields of a request that say how recent the response has to be. @internal */

@@ -13,6 +13,13 @@ export class CairnError extends Error {
   override readonly cause: string;
   /** Whether a retry of the same call may succeed. */
   readonly retryable: boolean;
+  /**
+   * Whether a write may have taken effect, or still may. Only `Unknown` can have this outcome. If false, the write has
+   * failed for good.
+   */
+  isOutcomeUnknown = false;
+  /** If the outcome is unknown, the ids of the entries that may be recorded. */
+  entryIds: string[] = [];
 
   constructor(
     message: string,
@@ -41,7 +48,10 @@ export class NotFound extends CairnError {
   static override readonly usualCause = "NOT_FOUND";
 }
 
-/** No node responded in time, so the outcome is unknown. Never treat this error as a "no": retry the call. */
+/**
+ * The nodes did not give the result in time. Never treat this error as a "no". After a write, `isOutcomeUnknown` says whether
+ * the write may have taken effect. Repeat such a write only with the same idempotency key.
+ */
 export class Unknown extends CairnError {
   /** @internal */
   static override readonly usualCause = "NO_ANSWER";
@@ -62,6 +72,18 @@ export class Outdated extends CairnError {}
 export class Usage extends CairnError {
   /** @internal */
   static override readonly usualCause = "USAGE";
+}
+
+/** The cause for an entry that was sent, and has no proven outcome. */
+export const UNDECIDED = "UNDECIDED";
+
+/** The error for a write that has stopped with `error`, and may have taken effect through these entries. */
+export function undecided(error: CairnError, entryIds: string[], message = error.message, cause = error.cause): Unknown {
+  const unknown = new Unknown(message, error instanceof Unknown ? error.reason : "", cause);
+  if (error instanceof Unknown) unknown.retryAtMs = error.retryAtMs;
+  unknown.isOutcomeUnknown = true;
+  unknown.entryIds = [...new Set([...error.entryIds, ...entryIds])];
+  return unknown;
 }
 
 type ErrorClass = new (message: string, reason?: string) => CairnError;

@@ -2,19 +2,21 @@
 
 import { type Connection, consistency, proveAll, satisfiesRead, withQuery } from "./connection.js";
 import { type Fields, type Key, SignedEntry } from "./entry.js";
-import { checked, InvalidProof, NotFound, Refused, Unknown, Usage } from "./errors.js";
+import { CairnError, checked, InvalidProof, NotFound, Refused, UNDECIDED, Unknown, Usage, undecided } from "./errors.js";
 import { type Bytes, flag, id, index, text } from "./given.js";
 import { Register } from "./kv.js";
-import { Lifetime, untilClosed } from "./lifetime.js";
+import { Lifetime, SESSION_CLOSED, type Signal, untilClosed } from "./lifetime.js";
 import { type Listing, type ListOptions, list } from "./listing.js";
 import { type Checkpoint, certified, page } from "./log.js";
-import { type Judge, Nodes, sleep, WRONG_ANSWER } from "./nodes.js";
+import { type Judge, Nodes, WRONG_ANSWER } from "./nodes.js";
 import type { Reading } from "./own.js";
 import { Known, type LogPage, loading, NextTrust, PageReader, type Wanted } from "./program.js";
 import { type Entry, type Facts, type NamedValue, type Proof, type RecordedWrite, type Version, verify } from "./proof.js";
-import { draftTransaction, type Item, type Putting, put, type TransactionOptions, type TransactionWrite, transaction, type Written } from "./put.js";
+import { draftTransaction, type Item, type Putting, put, putMany, type TransactionOptions, type TransactionWrite, transaction, type Written } from "./put.js";
 import { behind, CHECKPOINT, isRenewed, Recent } from "./recent.js";
+import { checkEarlierKeys } from "./rotation.js";
 import { completeTrust } from "./trust.js";
+import { Turns } from "./turns.js";
 import { type Change, type WatchOptions, watch } from "./watch.js";
 
 /** How long a node waits for the certificate of an entry. */
@@ -46,7 +48,7 @@ export type Options = {
    */
   local?: boolean;
   /** Closes the session when the signal is aborted, as `close` does. */
-  signal?: AbortSignal;
+  signal?: Signal;
   /**
    * The endpoints of read replicas. The default is CAIRN_REPLICA. The library queries replicas first, and never sends them
    * the bodies of entries.
@@ -116,6 +118,16 @@ function setting(what: string, given: string | undefined, variable: string): str
   return value;
 }
 
+/** The error for an entry that may be recorded, although its submission has ended with `error`. */
+function unknownOutcome(error: CairnError, entryId: string): Unknown {
+  if (error instanceof Unknown) {
+    return undecided(error, [entryId], error.message, error.cause === "DEADLINE_EXCEEDED" ? UNDECIDED : error.cause);
+  }
+  // A caller must not take the reason of the refusal for the outcome.
+  const message = `entry ${entryId} was sent and may still be recorded, despite this: ${error.message}`;
+  return undecided(error, [entryId], message, error.cause === SESSION_CLOSED ? SESSION_CLOSED : UNDECIDED);
+}
+
 /** Why the rules reject an entry. */
 function rejection({ reason, detail }: { reason: string; detail: string }): string {
   return detail ? `${reason}: ${detail}` : reason;
@@ -178,6 +190,7 @@ export class Ledger {
   readonly #known: Known;
   readonly #connection: Connection;
   readonly #register: Register;
+  readonly #turns = new Turns();
 
   /** @internal */
   constructor(
@@ -197,9 +210,9 @@ export class Ledger {
       recent,
       local,
       value: (namespace, key, minTreeSize) => this.#value(namespace, key, nodes.deadline(), minTreeSize),
+      receipt: (entryId) => this.#receipt(entryId, nodes.deadline()),
       submit: (entry, until) => this.#submit(entry, until),
       authorIds: new Map(),
-      approvers: new Map(),
     };
     this.#register = new Register(this.#connection);
   }
@@ -223,7 +236,7 @@ export class Ledger {
   }
 
   /** Runs a watch on a copy of this session, whose requests end when the watch is closed. */
-  #untilClosed<T>(signal: AbortSignal | undefined, open: (ledger: Ledger) => AsyncIterable<T>): AsyncGenerator<T> {
+  #untilClosed<T>(signal: Signal | undefined, open: (ledger: Ledger) => AsyncIterable<T>): AsyncGenerator<T> {
     return untilClosed(this.#nodes.lifetime, signal, (lifetime) => {
       const nodes = this.#nodes.within(lifetime);
       return open(new Ledger(nodes, this.#recent.within(nodes), this.#known, this.chainId, true));
@@ -244,8 +257,13 @@ export class Ledger {
       throw new Usage("idempotencyKey must be a string, or be omitted");
     }
     const want = this.#wanting(kind, fields, key, options);
+    if (idempotencyKey !== undefined) {
+      return this.#recordOnce(want, key, idempotencyKey, until).catch((error: unknown) => {
+        // The call cannot know what an earlier call with this key has recorded.
+        throw error instanceof Unknown && error.reason !== "ALLOWANCE_SPENT" ? undecided(error, []) : error;
+      });
+    }
     await this.#recent.settle(until);
-    if (idempotencyKey !== undefined) return this.#recordOnce(want(), idempotencyKey, until);
     const wanted = want();
     const earlier = await this.#notRejected(wanted, 0, until);
     const { entry, isSubmitted } = earlier.isSubmitted ? earlier : await this.#notRejected(wanted, 1, until);
@@ -253,12 +271,14 @@ export class Ledger {
     return { ...(await this.#submit(entry, until)), is_new: isNew };
   }
 
-  async #recordOnce(wanted: Wanted, key: string, until: number): Promise<Certified> {
+  async #recordOnce(want: () => Wanted, author: Key, key: string, until: number): Promise<Certified> {
     // The ledger may have changed its edition since.
     await this.#recent.checkpoint(until);
+    const wanted = want();
     const place = checked(Usage, () => this.#known.placeOfKey(wanted, key));
     let earlier = await this.#recordedWith(place, wanted, until);
     if (earlier) return earlier;
+    await checkEarlierKeys(this.#connection, wanted, author);
     try {
       const [random = 0] = crypto.getRandomValues(new Uint32Array(1));
       const entry = new SignedEntry(this.#known.signWithKey(wanted, key, random));
@@ -268,11 +288,11 @@ export class Ledger {
       if (!(error instanceof Refused && error.reason === "IDEMPOTENCY_KEY_USED")) throw error;
     }
     // Another call was faster, and its entry may not be certified yet.
-    for (; Date.now() < until; await sleep(KEY_POLL_MS)) {
+    for (; Date.now() < until; await this.#nodes.lifetime.sleep(KEY_POLL_MS)) {
       earlier = await this.#recordedWith(place, wanted, until);
       if (earlier) return earlier;
     }
-    throw new Unknown("the entry with this idempotency key is not certified yet; call again", "", "UNDECIDED");
+    throw new Unknown("the entry with this idempotency key is not certified yet; call again", "", UNDECIDED);
   }
 
   /** The entry that is proven to have used an idempotency key. */
@@ -364,8 +384,12 @@ export class Ledger {
   }
 
   /** Nodes report a rejection as an error. Those of release 0.1.4 report it as a status, and need `wait_for`. */
-  #submit(entry: SignedEntry, until: number): Promise<Certified> {
-    const question = { path: "/api/v1/entries?wait_for=certified", body: entry.file, waitsMs: CERTIFIED_MS };
+  async #submit(entry: SignedEntry, until: number): Promise<Certified> {
+    let mayBeRecorded = false;
+    const onDelivery = () => {
+      mayBeRecorded = true;
+    };
+    const question = { path: "/api/v1/entries?wait_for=certified", body: entry.file, waitsMs: CERTIFIED_MS, onDelivery };
     const id = entry.entryId;
     const judge: Judge<Certified> = async (answer, more) => {
       const status = await this.#provesStatus(id)(answer, more);
@@ -374,9 +398,21 @@ export class Ledger {
         const message = `entry ${id} was rejected by the rules in block ${status.height}: ${rejection(status)}`;
         throw Object.assign(new Refused(message, status.reason), { height: status.height });
       }
-      throw new Unknown(`entry ${id} was submitted and is ${status.state}`, "", "UNDECIDED");
+      throw new Unknown(`entry ${id} was submitted and is ${status.state}`, "", UNDECIDED);
     };
-    return this.#nodes.ask(question, judge, until);
+    try {
+      return await this.#nodes.ask(question, judge, until);
+    } catch (error) {
+      // A rejection in a block is the outcome of every attempt.
+      if (!(error instanceof CairnError) || (error instanceof Refused && error.height > 0)) throw error;
+      if (error.reason === "SIGNER_UNKNOWN") {
+        // Nodes of release 0.2.0 refuse a recorded entry once a key that signed it has been replaced.
+        const status = await this.#status(id, until).catch(() => undefined);
+        if (status?.state === "certified") return status as Certified;
+        mayBeRecorded ||= status === undefined || status.state === "committed";
+      }
+      throw mayBeRecorded ? unknownOutcome(error, id) : error;
+    }
   }
 
   /** Returns the status of an entry. The library verifies the state "certified", and queries a second node for other states. */
@@ -432,33 +468,33 @@ export class Ledger {
   /**
    * Writes a value to a name in the author's register (key-value store), and waits until the write is certified.
    *
-   * If the latest version already has this value, nothing is recorded. Without `ifVersion`, confirming that takes up to 3
-   * s.
+   * With `ifVersion`, the call succeeds only if it writes the next version itself. Without `ifVersion`, nothing is recorded
+   * if the latest version already has this value. Confirming that takes up to 3 s.
    *
    * Throws `Refused` with the reason "VERSION_CONFLICT" if `ifVersion` is not the latest version, or if another writer took
    * the next version first. The reason is "VALUE_RESTRICTED" if a public value would replace a restricted value and there
    * is no `ifVersion`.
    */
-  async put(name: string, value: string | Bytes, key: Key, options: Putting): Promise<Written> {
+  put(name: string, value: string | Bytes, key: Key, options: Putting): Promise<Written> {
     const { ifVersion, ...others } = { ...options };
-    const [written] = await this.putMany([{ name, value, ifVersion }], key, others);
-    return written as Written;
+    return put(this.#connection, { name, value, ifVersion }, key, others);
   }
 
   /**
    * Like `put`, but for many names. The call is not atomic. If some names conflict, the other values are still recorded,
-   * and the error's `names` lists the names that were not written.
+   * and the error's `names` lists the names that were not written. A name that already has its value gets no new version,
+   * even with `ifVersion`. An outdated `ifVersion` is a conflict, even if the value is equal.
    */
   putMany(values: Item[], key: Key, options: Omit<Putting, "ifVersion">): Promise<Written[]> {
-    return put(this.#connection, values, key, options);
+    return putMany(this.#connection, values, key, options);
   }
 
   /**
    * Writes up to 1,000 names atomically, in one entry. Requires edition 10.
    *
    * Throws `Refused` with the reason "VERSION_CONFLICT" if an `ifVersion` is not the latest version, or if another writer
-   * took the next version first. The error's `names` lists the conflicting names. If this transaction is already recorded,
-   * nothing is recorded again, so it is safe to retry after `Unknown`.
+   * took the next version first. The error's `names` lists the conflicting names. Pass an `idempotencyKey` to make
+   * the call safe to repeat after `Unknown`.
    */
   transaction(writes: TransactionWrite[], key: Key, options: TransactionOptions = {}): Promise<Written[]> {
     return transaction(this.#connection, writes, key, options);
@@ -466,8 +502,8 @@ export class Ledger {
 
   /**
    * Like `transaction`, but returns the signed entry without submitting it. Use this if the author has an approver. The
-   * approver calls `approve`, and then anybody can `submit` the entry. Returns null if the register already has all the
-   * values.
+   * approver calls `approve`, and then anybody can `submit` the entry. Returns null if the transaction needs no
+   * entry.
    */
   draftTransaction(writes: TransactionWrite[], key: Key, options: TransactionOptions = {}): Promise<SignedEntry | null> {
     return draftTransaction(this.#connection, writes, key, options);
@@ -501,7 +537,7 @@ export class Ledger {
    */
   watch(author: string, options: WatchOptions = {}): AsyncGenerator<Change> {
     const { signal, ...others } = options;
-    return this.#untilClosed(signal, (ledger) => watch(ledger.#connection, author, others));
+    return this.#untilClosed(signal, (ledger) => watch(ledger.#connection, this.#turns, author, others));
   }
 
   /**
@@ -645,7 +681,7 @@ export class Ledger {
    *
    * The iteration ends when `signal` is aborted, when `return` is called, or when the session is closed.
    */
-  follow(startLeaf = 0, pauseMs = 1_000, { signal }: { signal?: AbortSignal } = {}): AsyncGenerator<Recorded> {
+  follow(startLeaf = 0, pauseMs = 1_000, { signal }: { signal?: Signal } = {}): AsyncGenerator<Recorded> {
     return this.#untilClosed(signal, (ledger) => ledger.#follow(startLeaf, pauseMs));
   }
 

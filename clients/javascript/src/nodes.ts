@@ -5,7 +5,7 @@ import { clearTextAdvice, isPrivateUrl, nodeUrl } from "./address.js";
 import { CairnError, InvalidProof, NotFound, Outdated, Refused, Unknown, Usage } from "./errors.js";
 import { type Received, send } from "./http.js";
 import type { Lifetime } from "./lifetime.js";
-import { isTemporary } from "./program.js";
+import { isTemporary, mayBeRecorded } from "./program.js";
 
 /** After this time without an answer, the next node is asked, or the only node on a new connection. */
 const ANSWER_MS = 10_000;
@@ -33,6 +33,8 @@ export type Question = {
   mayBeAbsent?: boolean;
   /** Whether it is asked only over TLS, or on this machine. */
   isPrivate?: boolean;
+  /** For an entry: is called after each attempt that may have left the entry with a node. */
+  onDelivery?: () => void;
 };
 
 /** A harmless question that only members answer. */
@@ -246,7 +248,7 @@ export class Nodes {
     this.#members.add(node);
   }
 
-  async #once(node: string, { path, body, waitsMs = 0, isPrivate }: Question, until: number, timeFactor: number): Promise<string> {
+  async #once(node: string, { path, body, waitsMs = 0, isPrivate, onDelivery }: Question, until: number, timeFactor: number): Promise<string> {
     if (isPrivate && !isPrivateUrl(node)) {
       throw new Usage(`restricted values are read only over TLS, or on the node's own machine, and ${node} is neither; specify a node with https://`);
     }
@@ -262,24 +264,24 @@ export class Nodes {
     try {
       received = await send({ node, path, body, headers }, patience, this.lifetime);
     } catch (error) {
-      this.lifetime.checkOpen();
       const cause = error instanceof Error ? (error.cause ?? error) : error;
+      // A browser does not say why a request has failed.
+      if ((cause as { code?: unknown } | null)?.code !== "ECONNREFUSED") onDelivery?.();
+      this.lifetime.checkOpen();
       const message = cause instanceof Error ? cause.message.trim() : String(cause);
       throw new Unknown(message + (this.#advice.get(node) ?? ""));
     }
+    const error = received && !received.response.ok ? failure(received.response, received.text) : undefined;
+    const isRefusal = error instanceof Refused || error instanceof NotFound;
+    if (!isRefusal && mayBeRecorded(error?.reason ?? "")) onDelivery?.();
     if (!received) {
       this.#silentAt.set(node, Date.now());
       throw new Silence("no response in time");
     }
-    if (received.response.ok) return received.text;
-    const error = failure(received.response, received.text);
+    if (!error) return received.text;
     if (error.reason === MEMBERS_ONLY) this.#shownReplicas.add(node);
     throw error;
   }
-}
-
-export function sleep(ms: number): Promise<void> {
-  return new Promise((resume) => setTimeout(resume, Math.max(0, ms)));
 }
 
 /** A node has not responded in time. */

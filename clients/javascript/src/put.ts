@@ -1,26 +1,19 @@
-// Puts values under names, by the rules of the Rust client. The WebAssembly part decides what becomes of each value.
-//
-// The ledger accepts each version once, and the map shows whether a version has this writer's value. So a call that is
-// repeated after an unknown outcome finds its own versions.
+// Puts values under names. The state machine in the WebAssembly part decides everything, and this file performs its requests.
 
-import { BATCH, type Connection, inParallel, latestValues } from "./connection.js";
+import { type Connection, consistency, latestValues, withQuery } from "./connection.js";
 import { type Key, SignedEntry } from "./entry.js";
-import { checked, InvalidProof, Refused, Usage } from "./errors.js";
+import { CairnError, checked, InvalidProof, NotFound, Refused, UNDECIDED, Unknown, Usage, undecided } from "./errors.js";
 import { type Bytes, bytes, index, wellFormed } from "./given.js";
-import { certified } from "./log.js";
-import { type Judge, sleep } from "./nodes.js";
-import { checkErasable, type LatestValues, type Packed, PutCall } from "./program.js";
-import { behind, CHECKPOINT } from "./recent.js";
+import { type Checkpoint, certified } from "./log.js";
+import { type Judge, WRONG_ANSWER } from "./nodes.js";
+import { isLostRace, type LatestValues, MapValue, PutCall, PutValues } from "./program.js";
+import { behind, CHECKPOINT, type Dated } from "./recent.js";
+import { findEntries, type Search } from "./rotation.js";
 
 /** How long the nodes are asked for a version that a writer specifies, and that the first one lacks. */
 const CATCH_UP_MS = 1_000;
-/** How often a node is asked for a newer certificate. */
-const POLL_MS = 50;
-/** Transactions or reads under way: while one waits for its certificate, the others fill the blocks. */
-const BATCHES_IN_FLIGHT = 4;
-/** The same for entries with one value each. */
+/** The most entries of one request that are submitted at once. Only ledgers without transactions need several. */
 const ENTRIES_IN_FLIGHT = 16;
-const CONFLICT = "VERSION_CONFLICT";
 
 export type Putting = {
   /**
@@ -31,9 +24,15 @@ export type Putting = {
   public: boolean;
   /**
    * For compare-and-swap: the version that the value replaces, or 0 for a new name. The call fails if that is not the
-   * latest version, unless the latest version already has this value.
+   * latest version, even if the latest version has this value.
    */
   ifVersion?: number;
+  /**
+   * Identifies the request, and makes the call safe to repeat after `Unknown`, also from another process. If an earlier call
+   * with this key has recorded the values, the repetition returns those versions. The same key with other values throws
+   * `Refused` with the reason "IDEMPOTENCY_KEY_USED". Like a name, the key can be guessed.
+   */
+  idempotencyKey?: string;
   /**
    * Creates a name even if it looks like an existing name. By default, the call throws `Refused` with the reason
    * "NAME_CONFUSABLE".
@@ -62,271 +61,235 @@ export type Written = {
   leaf_index: number;
   /** The position of the write in the transaction, from 0. Null if the entry is a "named-value". */
   position: number | null;
-  /** Whether this call recorded the version. False if another call had already written the same value. */
+  /**
+   * Whether this call recorded the version. False if the name already had the value, or if an earlier call with the same
+   * idempotency key recorded the version.
+   */
   is_new: boolean;
-  /** Always false, because a put whose version has been replaced fails with "VERSION_CONFLICT". */
+  /** Whether a later version had already replaced this version. Only a repetition with an idempotency key reports that. */
   is_replaced: boolean;
   /** Whether the version is erased, in which case the call wrote nothing. Pass `ifVersion` to write the value again. */
   is_erased: boolean;
 };
 
-/** Why the value at this index of a call is refused. */
-type Refusal = { index: number; remark: string };
-type Mode = "list" | "transaction" | "draft";
+type Mode = "single" | "list" | "transaction" | "draft";
+
+/** A request of the state machine. `isCurrent` asks for a response that is not stale, and for versions that are linearizable. */
+type Request = { ticket: number; isCurrent: boolean } & (
+  | { kind: "map"; namespace: string; key: string }
+  | { kind: "versions"; nameHashes: string[]; atTreeSize: number | null }
+  | { kind: "certificate" }
+  | { kind: "search"; search: Search }
+  | { kind: "entry"; entryId: string }
+  | { kind: "submit"; files: string[] }
+);
+
+/** What the ledger has decided about an entry: its leaf, or the block in which it lost a race. */
+type Verdict = { leafIndex: number } | { height: number };
+
+/** The result of a call that has succeeded. */
+type Report = { written: Written[]; drafts: string[] };
+
+/** How any other call has ended. Without `error`, the cause is the first request that failed. */
+type Stopped = {
+  error?: { class: "Refused" | "Unknown" | "Usage"; reason: string; message: string; names?: string[] };
+  context?: string | null;
+  /** Present if the outcome is unknown. */
+  entryIds?: string[];
+};
 
 /** @internal */
-export function put(connection: Connection, items: Item[], key: Key, options: TransactionOptions): Promise<Written[]> {
-  return Call.run(connection, items, key, options, "list", (call) => call.record());
+export async function put(connection: Connection, item: Item, key: Key, options: TransactionOptions): Promise<Written> {
+  const { written } = await run(connection, [item], key, options, "single");
+  return written[0] as Written;
 }
 
 /** @internal */
-export function transaction(connection: Connection, writes: TransactionWrite[], key: Key, options: TransactionOptions): Promise<Written[]> {
-  return Call.run(connection, writes, key, options, "transaction", (call) => call.record());
+export async function putMany(connection: Connection, items: Item[], key: Key, options: TransactionOptions): Promise<Written[]> {
+  return (await run(connection, items, key, options, "list")).written;
 }
 
 /** @internal */
-export function draftTransaction(connection: Connection, writes: TransactionWrite[], key: Key, options: TransactionOptions): Promise<SignedEntry | null> {
-  return Call.run(connection, writes, key, options, "draft", (call) => call.draft());
+export async function transaction(connection: Connection, writes: TransactionWrite[], key: Key, options: TransactionOptions): Promise<Written[]> {
+  return (await run(connection, writes, key, options, "transaction")).written;
 }
 
-/** One call that puts values. */
-class Call {
-  readonly #connection: Connection;
-  readonly #values: PutCall;
-  readonly #mode: Mode;
-  readonly #names: string[] = [];
-  /** Whether every value has `ifVersion`. Then the ledger rejects a write that rests on a stale response. */
-  #isConditional = true;
-  #hasRestricted = false;
-  #beganMs = 0;
+/** @internal */
+export async function draftTransaction(connection: Connection, writes: TransactionWrite[], key: Key, options: TransactionOptions): Promise<SignedEntry | null> {
+  const [file] = (await run(connection, writes, key, options, "draft")).drafts;
+  return file === undefined ? null : new SignedEntry(file);
+}
 
-  private constructor(connection: Connection, key: Key, mode: Mode) {
-    this.#connection = connection;
-    this.#mode = mode;
-    this.#values = checked(Usage, () => new PutCall(connection.known, key.secret, mode !== "list"));
+async function run(connection: Connection, writes: TransactionWrite[], key: Key, options: TransactionOptions, mode: Mode): Promise<Report> {
+  const call = createCall(connection, writes, key, options, mode);
+  try {
+    const report = await new Driver(connection, call).run();
+    for (const { leaf_index } of report.written) connection.recent.cover(leaf_index);
+    return report;
+  } finally {
+    call.free();
   }
+}
 
-  static async run<T>(connection: Connection, writes: TransactionWrite[], key: Key, options: TransactionOptions, mode: Mode, finish: (call: Call) => Promise<T>): Promise<T> {
-    const { public: isPublic, allowConfusable, allowUnerasable, ...others } = { ...options };
-    none(others, "the options are public, allowConfusable, allowUnerasable, and for a single put ifVersion");
-    if (!Array.isArray(writes)) throw new Usage("the values must be an array, each with name and value");
-    if (mode !== "list" && writes.length === 0) throw new Usage("a transaction needs at least one write");
-    const call = new Call(connection, key, mode);
-    try {
-      for (const write of writes) call.#add(write, isPublic);
-      if (call.#hasRestricted && allowUnerasable !== true) checked(Usage, () => checkErasable(connection.known));
-      await call.#begin(key);
-      await call.#plan(allowConfusable === true);
-      return await finish(call);
-    } finally {
-      call.#values.free();
+function createCall({ known }: Connection, writes: TransactionWrite[], key: Key, options: TransactionOptions, mode: Mode): PutCall {
+  const { public: areAllPublic, idempotencyKey, allowConfusable, allowUnerasable, ...unknown } = { ...options };
+  none(unknown, "the options are public, idempotencyKey, allowConfusable, allowUnerasable, and for a single put ifVersion");
+  if (!Array.isArray(writes)) throw new Usage("the values must be an array, each with name and value");
+  if (mode !== "list" && writes.length === 0) throw new Usage("a transaction needs at least one write");
+  if (idempotencyKey !== undefined) wellFormed("idempotencyKey", idempotencyKey);
+  const values = checked(Usage, () => new PutValues());
+  try {
+    for (const { name, value, ifVersion, ...rest } of writes) {
+      const { public: isPublic = areAllPublic, ...others } = rest;
+      if (mode === "list") none(rest, "a value has name, value and ifVersion");
+      none(others, "a write has name, value, ifVersion and public");
+      // WebAssembly would read the text "false" as true, and publish the value.
+      if (typeof isPublic !== "boolean") throw new Usage("specify who may read the value: { public: true } or { public: false }");
+      const content = typeof value === "string" ? new TextEncoder().encode(wellFormed("the value", value)) : bytes("the value", value);
+      values.add(wellFormed("the name", name), content, isPublic, ifVersion === undefined ? undefined : index("ifVersion", ifVersion));
     }
+    const settings = JSON.stringify({ mode, idempotencyKey, allowConfusable, allowUnerasable });
+    const seed = crypto.getRandomValues(new Uint8Array(32));
+    return checked(Usage, () => new PutCall(known, values, key.secret, settings, Date.now(), seed));
+  } finally {
+    values.free();
   }
+}
 
-  #add({ name, value, ifVersion: given, ...rest }: TransactionWrite, areAllPublic: boolean | undefined): void {
-    const { public: isPublic = areAllPublic, ...others } = rest;
-    if (this.#mode === "list") none(rest, "a value has name, value and ifVersion");
-    none(others, "a write has name, value, ifVersion and public");
-    // WebAssembly would read the text "false" as true, and publish the value.
-    if (typeof isPublic !== "boolean") throw new Usage("specify who may read the value: { public: true } or { public: false }");
-    const content = typeof value === "string" ? new TextEncoder().encode(wellFormed("the value", value)) : bytes("the value", value);
-    const ifVersion = given === undefined ? undefined : index("ifVersion", given);
-    checked(Usage, () => this.#values.add(wellFormed("the name", name), content, isPublic, ifVersion));
-    this.#names.push(name);
-    this.#isConditional &&= ifVersion !== undefined;
-    this.#hasRestricted ||= !isPublic;
-  }
+/** Performs the requests of one call. */
+class Driver {
+  /** The errors of the requests that have failed. */
+  readonly #errors: unknown[] = [];
+  /** Ends when the requests with several entries have ended. They take turns, which limits the calls in flight. */
+  #lastBatch: Promise<unknown> = Promise.resolve();
 
-  /** Checks the ledger's edition and the key. */
-  async #begin(key: Key): Promise<void> {
-    const { known, nodes, recent, value } = this.#connection;
-    const nowMs = Date.now();
-    const checkpoint = await recent.checkpoint(nodes.deadline());
-    if (!this.#isConditional) recent.current(checkpoint);
-    checked(Usage, () => this.#values.checkEdition(known));
-    const proof = await value("author key", key.publicKey);
-    const signer = proof.value;
-    if (!signer || signer.ended) {
-      recent.current(proof);
-      throw new Refused(`the key ${key.publicKey} belongs to no author, or was replaced or revoked`, "SIGNER_UNKNOWN");
-    }
-    if (this.#mode !== "draft" && known.hasTransactions && (await this.#approverOf(signer.author))) {
-      const message = "nothing was put: this author's approver has to co-sign its writes; call draftTransaction, and have the draft approved";
-      throw new Refused(`${message} (APPROVAL_MISSING)`, "APPROVAL_MISSING");
-    }
-    // This machine's clock may be behind.
-    this.#beganMs = Math.max(nowMs, checkpoint.latestAsOfMs + 1);
-    checked(InvalidProof, () => this.#values.begin(signer.author, this.#beganMs));
-  }
+  constructor(
+    private readonly connection: Connection,
+    private readonly call: PutCall,
+  ) {}
 
-  async #approverOf(author: string): Promise<string> {
-    const { approvers, value } = this.#connection;
-    if (!approvers.has(author)) {
-      const record = (await value("author", author)).value;
-      if (!record) throw behind();
-      approvers.set(author, record.approver);
-    }
-    return approvers.get(author) ?? "";
-  }
-
-  /** Decides each value, and throws if one of them stops the call. */
-  async #plan(allowConfusable: boolean): Promise<void> {
-    // A rejected entry is stored, too. With a restricted value, it could bring back one that was erased.
-    const isAssumed = this.#isConditional && !this.#hasRestricted && this.#mode !== "draft";
-    if (isAssumed) this.#values.assumeVersions();
-    else await this.#compare(this.#values.undecided());
-    // A value that would disclose a restricted one stops all others, because the list probably has the wrong readers.
-    this.#check("VALUE_RESTRICTED");
-    if (allowConfusable) return;
-    let confusable = await this.#confusable();
-    if (isAssumed && confusable.length > 0) {
-      // These names may not be new.
-      await this.#compare(this.#values.due());
-      confusable = await this.#confusable();
-    }
-    this.#check("NAME_CONFUSABLE", confusable, "; if that is intended, pass { allowConfusable: true }");
-  }
-
-  async #confusable(): Promise<Refusal[]> {
-    const search = this.#values.confusableSearch();
-    try {
-      for (let batch = search.nextBatch(); batch.length > 0; batch = search.nextBatch()) {
-        search.advance(await latestValues(this.#connection, batch));
-      }
-      return JSON.parse(search.refusals());
-    } finally {
-      search.free();
-    }
-  }
-
-  /** Decides these values by the latest versions of their names. */
-  async #compare(indexes: Uint32Array, isRecent: (latest: LatestValues) => boolean = () => true): Promise<void> {
-    const values = this.#values;
-    let start = 0;
-    const next = () => {
-      const batch = indexes.subarray(start, start + BATCH);
-      start += BATCH;
-      return batch.length > 0 ? batch : undefined;
-    };
-    await inParallel(BATCHES_IN_FLIGHT, next, async (batch) => {
-      const catchUpUntil = Date.now() + CATCH_UP_MS;
-      for (let left = batch; left.length > 0; ) {
-        // A node that lacks the version which the writer has read may be behind.
-        const isComplete = (latest: LatestValues) => Date.now() >= catchUpUntil || !values.lacksExpected(left, latest);
-        const latest = await latestValues(this.#connection, values.nameHashes(left), { isRecent: (found) => isRecent(found) && isComplete(found) });
-        // The ledger checks a conditional write again, but nothing corrects a stale "unchanged" or conflict.
-        if (!(this.#isConditional && values.writesAll(left, latest))) this.#connection.recent.current(latest);
-        const { count } = latest;
-        values.decide(left, latest);
-        left = left.subarray(count);
-      }
-    });
-    if (this.#mode !== "list") values.decideTransaction();
-  }
-
-  /** Submits the planned values, until each has its final outcome. */
-  async record(): Promise<Written[]> {
-    for (await this.#checkTransaction(); ; await this.#checkTransaction()) {
-      const rejectedAt = await this.#submitDue();
-      if (rejectedAt !== undefined) await this.#findConflicts(rejectedAt);
-      else if (!(await this.#confirmUnchanged())) break;
-    }
-    await this.#checkConflicts();
-    const results: Written[] = JSON.parse(this.#values.results());
-    for (const { leaf_index } of results) this.#connection.recent.cover(leaf_index);
-    return results;
-  }
-
-  async draft(): Promise<SignedEntry | null> {
-    await this.#confirmUnchanged();
-    await this.#checkConflicts();
-    const due = this.#values.due();
-    if (due.length === 0) return null;
-    const packed = this.#pack(due);
-    const entry = new SignedEntry(packed.file);
-    packed.free();
-    return entry;
-  }
-
-  #pack(due: Uint32Array): Packed {
-    const random = crypto.getRandomValues(new Uint8Array(16));
-    return checked(Usage, () => this.#values.pack(this.#connection.known, due.subarray(0, BATCH), random, Date.now(), this.#mode === "draft"));
-  }
-
-  /** Submits the due values. Conflicts use up the author's quota, so it stops at the first one, and returns its block. */
-  async #submitDue(): Promise<number | undefined> {
-    const { known, nodes, submit } = this.#connection;
-    let due = this.#values.due();
-    let rejectedAt: number | undefined;
-    const next = () => {
-      if (due.length === 0 || rejectedAt !== undefined) return undefined;
-      const packed = this.#pack(due);
-      due = due.subarray(packed.count);
-      return packed;
-    };
-    await inParallel(known.hasTransactions ? BATCHES_IN_FLIGHT : ENTRIES_IN_FLIGHT, next, async (packed) => {
-      try {
-        const { leaf_index } = await submit(new SignedEntry(packed.file), nodes.deadline());
-        this.#values.record(packed, leaf_index);
-      } catch (error) {
-        if (!(error instanceof Refused && error.reason === CONFLICT)) throw error;
-        rejectedAt = Math.max(rejectedAt ?? 0, error.height);
-      } finally {
-        packed.free();
-      }
-    });
-    return rejectedAt;
-  }
-
-  /** Compares all values that are not recorded, because the writer that has won one name has probably won others. */
-  async #findConflicts(rejectedAt: number): Promise<void> {
-    const due = this.#values.due();
-    const until = this.#connection.nodes.deadline();
+  async run(): Promise<Report> {
+    const inProgress = new Set<Promise<void>>();
     for (;;) {
-      await this.#compare(due, ({ height }) => height >= rejectedAt);
-      // A rejection has no proof. Only one that the map confirms lets the call go on.
-      if (this.#values.due().length < due.length) return;
-      if (Date.now() >= until) throw behind();
-      await sleep(POLL_MS);
+      for (let next = this.call.nextRequest(Date.now()); next !== undefined; next = this.call.nextRequest(Date.now())) {
+        const request: Request = JSON.parse(next);
+        const performed: Promise<void> = this.#perform(request)
+          .catch((error: unknown) => {
+            this.#errors.push(error);
+            this.call.fail(request.ticket, !(error instanceof CairnError) || error.isOutcomeUnknown);
+          })
+          .finally(() => inProgress.delete(performed));
+        inProgress.add(performed);
+      }
+      if (inProgress.size === 0) break;
+      await Promise.race(inProgress);
+    }
+    const result: Report | Stopped = JSON.parse(this.call.finish());
+    if ("written" in result) return result;
+    throw this.#failure(result);
+  }
+
+  #failure({ error: given, context, entryIds }: Stopped): unknown {
+    let [error] = this.#errors;
+    if (given?.class === "Refused") error = Object.assign(new Refused(given.message, given.reason), { names: given.names ?? [] });
+    if (given?.class === "Unknown") error = new Unknown(given.message, "", UNDECIDED);
+    if (given?.class === "Usage") error = new Usage(given.message);
+    if (!(error instanceof CairnError && entryIds)) return error;
+    return undecided(error, entryIds, context ? `${context}: ${error.message}` : error.message);
+  }
+
+  async #perform(request: Request): Promise<void> {
+    const { call, connection } = this;
+    const { ticket } = request;
+    switch (request.kind) {
+      case "map":
+        return call.receiveMapValue(ticket, this.#current(request, await this.#mapValue(ticket, request.namespace, request.key)));
+      case "versions":
+        return call.receiveVersions(ticket, this.#current(request, await this.#versions(request, request.nameHashes, request.atTreeSize)));
+      case "certificate":
+        await this.#checkpoint(ticket);
+        return call.receiveCertificate(ticket);
+      case "search": {
+        const { treeSize } = await this.#checkpoint(ticket);
+        return call.receiveSearch(ticket, await findEntries(connection, request.search, treeSize));
+      }
+      case "entry": {
+        const { file } = await connection.receipt(request.entryId);
+        return checked(InvalidProof, () => call.receiveEntry(ticket, file));
+      }
+      case "submit":
+        return call.receiveVerdicts(ticket, JSON.stringify(await this.#submit(request.files)));
     }
   }
 
-  /** An old proof may show a value that has been replaced, so such values are compared again. Returns whether there were any. */
-  async #confirmUnchanged(): Promise<boolean> {
-    const { known, nodes } = this.#connection;
-    const undecided = this.#values.undecided();
-    if (undecided.length === 0) return false;
-    const judge: Judge<void> = async (answer, more) => {
-      if ((await certified(known)(answer, more)).latestAsOfMs < this.#beganMs) throw behind();
+  /** Throws if the request needs the current state, and the response is stale. */
+  #current<T extends Dated>({ isCurrent }: Request, response: T): T {
+    return isCurrent ? this.connection.recent.current(response) : response;
+  }
+
+  async #mapValue(ticket: number, namespace: string, key: string): Promise<MapValue> {
+    const { known, nodes, recent } = this.connection;
+    const until = nodes.deadline();
+    const path = withQuery(`/api/v1/map/${encodeURIComponent(namespace)}/${key}`, await consistency(this.connection, namespace === "kv", until));
+    const judge: Judge<MapValue> = (response) => {
+      const value = checked(InvalidProof, () => new MapValue(known, String(JSON.parse(response).receipt), namespace, key));
+      known.noteEdition(value.edition);
+      if (this.call.acceptsMapValue(ticket, value)) return value;
+      value.free();
+      throw behind();
     };
-    await nodes.ask(CHECKPOINT, judge, nodes.deadline());
-    const compared = this.#mode === "list" ? undecided : Uint32Array.from(this.#names.keys());
-    await this.#compare(compared, ({ latestAsOfMs }) => latestAsOfMs >= this.#beganMs);
-    return true;
-  }
-
-  /** One conflict ends a transaction. The other values of a list are recorded first. */
-  async #checkTransaction(): Promise<void> {
-    if (this.#mode !== "list") await this.#checkConflicts();
-  }
-
-  async #checkConflicts(): Promise<void> {
-    const { known, value } = this.#connection;
-    const earlierKeys: [number, string][] = JSON.parse(this.#values.earlierKeys());
-    for (const [at, key] of earlierKeys) {
-      const { file } = await value("kv", key);
-      checked(InvalidProof, () => this.#values.explain(known, at, file));
+    try {
+      return await recent.newest({ path }, judge, until);
+    } catch (error) {
+      if (!(error instanceof NotFound)) throw error;
+      throw new Unknown(`no node proves the value or its absence: ${error.message}`, "", WRONG_ANSWER);
     }
-    this.#check(CONFLICT);
   }
 
-  /** Throws if values were refused for this reason. */
-  #check(reason: string, refusals: Refusal[] = JSON.parse(this.#values.refusals(reason)), advice = ""): void {
-    if (refusals.length === 0) return;
-    const remarks = refusals.map(({ remark }) => remark);
-    const error = new Refused(`${this.#values.failure(reason, remarks)} (${reason})${advice}`, reason);
-    error.names = refusals.map(({ index }) => this.#names[index] ?? "");
-    throw error;
+  #versions({ ticket, isCurrent }: Request, nameHashes: string[], atTreeSize: number | null): Promise<LatestValues> {
+    const { call, connection } = this;
+    // A linearizable read has every version that the writer can have read.
+    const catchUpUntil = connection.known.hasLinearizableReads ? 0 : Date.now() + CATCH_UP_MS;
+    const isRecent = (latest: LatestValues) => call.acceptsVersions(ticket, latest) && (Date.now() >= catchUpUntil || !call.lacksExpected(ticket, latest));
+    return latestValues(connection, nameHashes, { local: !isCurrent, atTreeSize: atTreeSize ?? undefined, isRecent });
+  }
+
+  #checkpoint(ticket: number): Promise<Checkpoint> {
+    const { known, nodes } = this.connection;
+    const judge: Judge<Checkpoint> = async (response, more) => {
+      const checkpoint = await certified(known)(response, more);
+      if (!this.call.acceptsCheckpoint(ticket, known, response)) throw behind();
+      return checkpoint;
+    };
+    return nodes.ask(CHECKPOINT, judge, nodes.deadline());
+  }
+
+  async #submit(files: string[]): Promise<Verdict[]> {
+    if (files.length === 1) return Promise.all(files.map((file) => this.#verdict(file)));
+    const batch = this.#lastBatch.then(() => this.#submitInTurns(files));
+    this.#lastBatch = batch;
+    return batch;
+  }
+
+  /** Conflicts use up the author's quota, so this stops at the first one. */
+  async #submitInTurns(files: string[]): Promise<Verdict[]> {
+    const verdicts: Verdict[] = [];
+    while (verdicts.length < files.length && !verdicts.some((verdict) => "height" in verdict)) {
+      const turn = files.slice(verdicts.length, verdicts.length + ENTRIES_IN_FLIGHT).map((file) => this.#verdict(file));
+      await Promise.allSettled(turn);
+      verdicts.push(...(await Promise.all(turn)));
+    }
+    return verdicts;
+  }
+
+  async #verdict(file: string): Promise<Verdict> {
+    const { nodes, submit } = this.connection;
+    try {
+      return { leafIndex: (await submit(new SignedEntry(file), nodes.deadline())).leaf_index };
+    } catch (error) {
+      if (error instanceof Refused && isLostRace(error.reason)) return { height: error.height };
+      throw error;
+    }
   }
 }
 

@@ -1,6 +1,8 @@
 //! Values under names: putting, proving and listing them.
 
-use cairn_client::kv::{self, Call, ListOptions, Put, PutOptions, ReadOptions, Row, Write};
+use cairn_client::kv::{
+    self, Call, Goal, ListOptions, Mode, Put, PutOptions, ReadOptions, Report, Write,
+};
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_ledger::encoding::canonical;
@@ -11,7 +13,7 @@ use pyo3::types::PyTuple;
 
 use crate::key::Key;
 use crate::offline::id;
-use crate::runtime::{UNLIMITED, log_warning, raised, wait};
+use crate::runtime::{UNLIMITED, WriteCall, log_warning, raised, wait};
 
 /// The fields of `Written` in `register.py`.
 pub type Written = (u64, String, u64, bool, bool, bool, Option<u16>);
@@ -29,29 +31,23 @@ impl Progress for Warnings {
     }
 }
 
-/// Puts the values, in one transaction if `is_atomic`.
+/// What a put does: the fields of `_Put` in `ledger.py`.
+#[derive(FromPyObject)]
+pub struct PutRequest {
+    values: Vec<Value>,
+    mode: String,
+    idempotency_key: Option<String>,
+    allow_confusable: bool,
+    allow_unerasable: bool,
+}
+
+/// Records the values.
 pub fn put(
     py: Python<'_>,
     session: &Session,
-    values: Vec<Value>,
-    is_atomic: bool,
-    options: PutOptions,
+    request: PutRequest,
     author: &Key,
 ) -> PyResult<Vec<Written>> {
-    let writes = writes(values);
-    // A long list has the timeout once for each thousand values.
-    let timeout = (session.timeout()).saturating_mul(1 + (writes.len() / 1_000) as u32);
-    let work = async {
-        let mut call = Call::begin(session, &writes, &author.0, &()).await?;
-        call.options = options;
-        if is_atomic {
-            call.transact().await
-        } else {
-            call.run().await
-        }
-    };
-    let rows = wait(py, timeout, work)?;
-    check_rows(py, &writes, &rows)?;
     let fields = |written: kv::Written| {
         (
             written.version,
@@ -63,41 +59,53 @@ pub fn put(
             written.position,
         )
     };
-    Ok(rows
-        .into_iter()
-        .filter_map(|row| row.written)
-        .map(fields)
-        .collect())
+    let rows = run(py, session, request, Goal::Record, author)?.rows;
+    let written = rows.into_iter().filter_map(|row| row.written);
+    Ok(written.map(fields).collect())
 }
 
-/// The canonical bytes of the signed transaction. `None`: every name has its value already.
+/// The canonical bytes of the signed transaction. `None`: the transaction needs no entry.
 pub fn draft(
     py: Python<'_>,
     session: &Session,
-    values: Vec<Value>,
-    options: PutOptions,
+    request: PutRequest,
     author: &Key,
 ) -> PyResult<Option<Vec<u8>>> {
-    let writes = writes(values);
-    let work = async {
-        let mut call = Call::begin(session, &writes, &author.0, &()).await?;
-        call.options = options;
-        call.is_atomic = true;
-        let rows = call.plan().await?;
-        Ok((call, rows))
-    };
-    let (call, rows) = wait(py, session.timeout(), work)?;
-    check_rows(py, &writes, &rows)?;
-    let mut drafts = call.drafts(&rows).map_err(|failure| raised(py, &failure))?;
-    Ok(drafts.pop().map(|entry| canonical::encode(&entry).to_vec()))
+    let draft = run(py, session, request, Goal::Draft, author)?.drafts.pop();
+    Ok(draft.map(|entry| canonical::encode(&entry).to_vec()))
 }
 
-/// The options for whether confusable names and unerasable values are allowed.
-pub fn options((allow_confusable, allow_unerasable): (bool, bool)) -> PutOptions {
+/// Raises the error of the refused rows, with their `names`.
+fn run(
+    py: Python<'_>,
+    session: &Session,
+    request: PutRequest,
+    goal: Goal,
+    author: &Key,
+) -> PyResult<Report> {
+    let mode = match request.mode.as_str() {
+        "single" => Mode::Single,
+        "list" => Mode::List,
+        _ => Mode::Transaction,
+    };
     let mut options = PutOptions::default();
-    options.allow_confusable = allow_confusable;
-    options.allow_unerasable = allow_unerasable;
-    options
+    options.idempotency_key = request.idempotency_key.as_deref();
+    options.allow_confusable = request.allow_confusable;
+    options.allow_unerasable = request.allow_unerasable;
+    let writes = writes(request.values);
+    // A long list has the timeout once for each thousand values.
+    let timeout = (session.timeout()).saturating_mul(1 + (writes.len() / 1_000) as u32);
+    let call = WriteCall::new(session, options.idempotency_key);
+    let work = Call::new(&call.session, &author.0).run(&writes, options.for_call(mode, goal));
+    let report = call.wait(py, timeout, work)?;
+    let Err(failure) = kv::check_report(&writes, &report) else {
+        return Ok(report);
+    };
+    let names = report.refusal(&writes).map(|refusal| refusal.names);
+    let error = raised(py, &failure);
+    let names = PyTuple::new(py, names.unwrap_or_default())?;
+    error.value(py).setattr("names", names)?;
+    Err(error)
 }
 
 fn writes(values: Vec<Value>) -> Vec<Write> {
@@ -110,20 +118,6 @@ fn writes(values: Vec<Value>) -> Vec<Write> {
         })
     };
     values.into_iter().map(write).collect()
-}
-
-/// Raises the error of the refused rows, with their `names`.
-fn check_rows(py: Python<'_>, writes: &[Write], rows: &[Row]) -> PyResult<()> {
-    let Err(failure) = kv::check_rows(writes, rows) else {
-        return Ok(());
-    };
-    let refused = writes.iter().zip(rows);
-    let refused =
-        refused.filter(|(_, row)| row.decision.outcome.refusal() == failure.refused_for());
-    let names = Vec::from_iter(refused.map(|(write, _)| &write.put.name));
-    let error = raised(py, &failure);
-    error.value(py).setattr("names", PyTuple::new(py, names)?)?;
-    Err(error)
 }
 
 pub fn prove(

@@ -22,7 +22,7 @@ use crate::follow::{PageReader, Watch};
 use crate::key::Key;
 use crate::kv;
 use crate::offline::{decoded, dictionary, id};
-use crate::runtime::{UNLIMITED, log_warning, pass_error, raised, seconds, usage, wait};
+use crate::runtime::{UNLIMITED, WriteCall, log_warning, pass_error, raised, seconds, usage, wait};
 
 /// The arguments of `connect`: the fields of `_Options` in `ledger.py`.
 #[derive(FromPyObject)]
@@ -98,6 +98,7 @@ impl Session {
             local: options.local,
             failed_nodes: FailedNodes::new(log_warning),
             show_waiting: None,
+            outbox: None,
         };
         let settings = settings.with_replicas(options.replicas);
         let session = closer.wait(py, settings.timeout, session::connect(&settings))?;
@@ -133,9 +134,11 @@ impl Session {
         idempotency_key: Option<&str>,
     ) -> PyResult<String> {
         let (kind, fields, public) = entry;
-        let (session, fields) = (&*self.session, dictionary(py, &fields)?);
+        let fields = dictionary(py, &fields)?;
         let approvers = keys(&approvers);
-        self.wait(py, async {
+        let call = WriteCall::new(&self.session, idempotency_key);
+        let session = &call.session;
+        call.wait(py, session.timeout(), async {
             let draft = single::draft_of(session, &kind, fields, public).await?;
             if let Some(key) = idempotency_key {
                 let done = keyed::record(session, draft, &author.0, &approvers, key).await?;
@@ -178,9 +181,11 @@ impl Session {
     /// Submits a signed entry, and waits until it is certified.
     fn submit(&self, py: Python<'_>, entry: &[u8]) -> PyResult<String> {
         let entry = decoded(py, entry)?;
-        self.wait(py, async {
-            let single = single::look_up(&self.session, entry).await?;
-            let status = self.session.submit(&single.entry, v1::WaitFor::Certified);
+        let call = WriteCall::new(&self.session, None);
+        let session = &call.session;
+        call.wait(py, session.timeout(), async {
+            let single = single::look_up(session, entry).await?;
+            let status = session.submit(&single.entry, v1::WaitFor::Certified);
             Ok(status_json(&status.await?, !single.known))
         })
     }
@@ -228,34 +233,24 @@ impl Session {
         self.wait(py, work).map(proof_pair)
     }
 
-    /// Puts values. `allowed` is whether confusable names and unerasable values are.
+    /// Puts values.
     fn put(
         &self,
         py: Python<'_>,
-        values: Vec<kv::Value>,
-        is_atomic: bool,
-        allowed: (bool, bool),
+        request: kv::PutRequest,
         author: &Key,
     ) -> PyResult<Vec<kv::Written>> {
-        kv::put(
-            py,
-            &self.session,
-            values,
-            is_atomic,
-            kv::options(allowed),
-            author,
-        )
+        kv::put(py, &self.session, request, author)
     }
 
     /// Signs a transaction without submitting it.
     fn draft_transaction(
         &self,
         py: Python<'_>,
-        values: Vec<kv::Value>,
-        allowed: (bool, bool),
+        request: kv::PutRequest,
         author: &Key,
     ) -> PyResult<Option<Vec<u8>>> {
-        kv::draft(py, &self.session, values, kv::options(allowed), author)
+        kv::draft(py, &self.session, request, author)
     }
 
     /// Opens a watch of an author's register.

@@ -2,15 +2,17 @@
 
 use std::path::Path;
 use std::pin::pin;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use cairn_client::cause::Cause;
 use cairn_client::failure::{Failure, FailureKind};
+use cairn_client::session::{SentEntries, Session};
 use cairn_json::pass::PassError;
 use pyo3::call::PyCallArgs;
 use pyo3::exceptions::{PyOSError, PyRuntimeError};
 use pyo3::prelude::*;
+use pyo3::types::PyTuple;
 use tokio::runtime::{Builder, Runtime};
 
 /// The reason of a node that an entry lacks an approval.
@@ -54,6 +56,48 @@ pub fn wait<T: Send>(
     limit: Duration,
     work: impl Future<Output = Result<T, Failure>> + Send,
 ) -> PyResult<T> {
+    finish(py, limit, work)?.map_err(|failure| raised(py, &failure))
+}
+
+/// One call that writes, with a session that remembers the entries which the call has sent.
+pub struct WriteCall {
+    pub session: Session,
+    sent: Arc<SentEntries>,
+    has_idempotency_key: bool,
+}
+
+impl WriteCall {
+    pub fn new(session: &Session, idempotency_key: Option<&str>) -> WriteCall {
+        let sent = Arc::new(SentEntries::default());
+        WriteCall {
+            session: session.clone().with_outbox(sent.clone()),
+            sent,
+            has_idempotency_key: idempotency_key.is_some(),
+        }
+    }
+
+    /// Like [`wait`]. If the limit ends a submission, the exception has the ids of its entries.
+    pub fn wait<T: Send>(
+        &self,
+        py: Python<'_>,
+        limit: Duration,
+        work: impl Future<Output = Result<T, Failure>> + Send,
+    ) -> PyResult<T> {
+        finish(py, limit, work)?.map_err(|failure| {
+            let mut failure = self.sent.explain(failure);
+            if self.has_idempotency_key {
+                failure = failure.in_repetition();
+            }
+            raised(py, &failure)
+        })
+    }
+}
+
+fn finish<T: Send>(
+    py: Python<'_>,
+    limit: Duration,
+    work: impl Future<Output = Result<T, Failure>> + Send,
+) -> PyResult<Result<T, Failure>> {
     let runtime = runtime()?;
     // The failure of the last call says more, and comes at about the same time.
     let longest = limit.saturating_add(GRACE);
@@ -64,11 +108,11 @@ pub fn wait<T: Send>(
             runtime.block_on(async { tokio::time::timeout(POLL_INTERVAL, work.as_mut()).await })
         });
         match turn {
-            Ok(done) => return done.map_err(|failure| raised(py, &failure)),
+            Ok(done) => return Ok(done),
             Err(_) if began.elapsed() > longest => {
                 let seconds = limit.as_secs_f32();
-                let message = format!("no result within {seconds} s; call again");
-                return Err(exception(py, "Unknown", &message, ""));
+                let message = format!("no result within {seconds} s");
+                return Ok(Err(Failure::unknown(message)));
             }
             Err(_) => py.check_signals()?,
         }
@@ -96,11 +140,9 @@ pub fn log_warning(text: &str) {
 /// The exception of a failure, from `cairn.errors`.
 pub fn raised(py: Python<'_>, failure: &Failure) -> PyErr {
     let (class, reason) = match (failure.kind(), failure.cause()) {
-        (_, Some(Cause::Undecided(_))) | (FailureKind::Unknown, _) => ("Unknown", ""),
         // The same write can succeed in the next hour.
-        (FailureKind::Refused, _) if failure.refused_for() == Some(ALLOWANCE_SPENT) => {
-            ("Unknown", ALLOWANCE_SPENT)
-        }
+        _ if failure.cause_key() == ALLOWANCE_SPENT => ("Unknown", ALLOWANCE_SPENT),
+        (FailureKind::Unknown, _) => ("Unknown", ""),
         (FailureKind::Refused, _) => ("Refused", failure.refused_for().unwrap_or_default()),
         // The only answer of a node that has this kind.
         (FailureKind::QuorumNotMet, _) if failure.cause_key() == APPROVAL_MISSING => {
@@ -129,7 +171,16 @@ pub fn raised(py: Python<'_>, failure: &Failure) -> PyErr {
         }
         _ => failure.to_string(),
     };
-    new_error(py, class, (message, reason, cause, retryable))
+    let error = new_error(py, class, (message, reason, cause, retryable));
+    if !failure.is_outcome_unknown() {
+        return error;
+    }
+    let ids = failure.entry_ids().iter().map(ToString::to_string);
+    let described = PyTuple::new(py, ids).and_then(|ids| {
+        error.value(py).setattr("entry_ids", ids)?;
+        error.value(py).setattr("is_outcome_unknown", true)
+    });
+    described.err().unwrap_or(error)
 }
 
 /// The exception for a pass, a trust file or a gate that was not made.

@@ -29,8 +29,8 @@ pub enum Cause {
     OnlyTls,
     /// The node serves another ledger than the pinned one.
     OtherLedger,
-    /// The entry was submitted, but it is not known yet what became of it.
-    Undecided(Hash),
+    /// The outcome of a write is unknown. These entries were sent, and may be recorded.
+    Undecided(Vec<Hash>),
     /// The newest certificate is too old to say what holds now. It is from this time, in milliseconds since 1970.
     OldAnswer(u64),
     /// No node could show that its state has every certified write. A local read does not need that.

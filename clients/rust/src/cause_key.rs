@@ -14,8 +14,8 @@ pub const NODE_BEHIND: &str = "NODE_BEHIND";
 pub const OLD_ANSWER: &str = "OLD_ANSWER";
 /// The entry is recorded, but not certified yet.
 pub const NOT_CERTIFIED: &str = "NOT_CERTIFIED";
-/// The entry was submitted, and is in no block yet.
-pub(crate) const UNDECIDED: &str = "UNDECIDED";
+/// The entry was submitted, and has no outcome yet.
+pub const UNDECIDED: &str = "UNDECIDED";
 /// A certified block is not part of the ledger that nodes now serve. The cause is a fork, or a disaster recovery that
 /// abandoned the block.
 pub const HISTORY_CHANGED: &str = "HISTORY_CHANGED";
@@ -83,7 +83,7 @@ mod tests {
 
     #[test]
     fn a_failure_names_its_cause_and_whether_a_retry_can_help() {
-        let undecided = Cause::Undecided(Hash::default());
+        let undecided = Cause::Undecided(vec![Hash::default()]);
         let refused = Failure::refused("REDEMPTION_TWICE", "m");
         let absent = || Failure::not_found("no leaf 7").with_key("ENTRY_NOT_FOUND");
         for (failure, key, is_retryable) in [

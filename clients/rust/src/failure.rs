@@ -4,12 +4,14 @@
 //! None of these depends on the message, which explains to a person what is wrong, where, and what to do next. A
 //! message may repeat user input, so this module shortens very long lines.
 
+use std::collections::BTreeSet;
 use std::error::Error;
 use std::fmt;
 use std::sync::Arc;
 
 use cairn_files::excerpt::bounded;
 use cairn_ledger::entry::NotSigned;
+use cairn_ledger::hash::Hash;
 use cairn_proto::schema::Field;
 use tonic::Code;
 use tonic_types::StatusExt as _;
@@ -46,12 +48,13 @@ pub enum FailureKind {
     Failed,
     /// A node, or the ledger's rules, refused something. [`Failure::refused_for`] has the reason.
     Refused,
-    /// No node responded, so the outcome is unknown. Never treat this kind as a "no".
+    /// The nodes did not give the result. Never treat this kind as a "no". After a write,
+    /// [`Failure::is_outcome_unknown`] says whether the write may have taken effect.
     Unknown,
     /// The caller's request refers to something that does not exist, or contradicts itself.
     Usage,
-    /// The object does not exist, is proven absent, or is not committed yet. Check [`Failure::is_retryable`] before
-    /// you rely on it, because an entry may still be pending.
+    /// The object does not exist, is proven absent, or is not certified yet. Check [`Failure::is_retryable`] before
+    /// you rely on it.
     NotFound,
     /// A gate rejected a pass.
     Rejected,
@@ -131,8 +134,26 @@ impl Failure {
         self.0.kind
     }
 
-    /// The stable name of the kind. `Refused` and `Unknown` have the name `FAILED`.
+    /// Whether a write may have taken effect, or still may. If false, the write has failed for good.
+    pub fn is_outcome_unknown(&self) -> bool {
+        self.causes().iter().any(is_undecided)
+    }
+
+    /// If the outcome is unknown, the ids of the entries that may be recorded.
+    pub fn entry_ids(&self) -> &[Hash] {
+        let ids = self.causes().iter().find_map(|cause| match cause {
+            Cause::Undecided(ids) => Some(&ids[..]),
+            _ => None,
+        });
+        ids.unwrap_or_default()
+    }
+
+    /// The stable name of the kind, or `UNKNOWN` for an unknown outcome. The kinds `Refused` and `Unknown` otherwise
+    /// have the name `FAILED`.
     pub fn reason(&self) -> &'static str {
+        if self.is_outcome_unknown() {
+            return "UNKNOWN";
+        }
         match self.kind() {
             FailureKind::Failed | FailureKind::Refused | FailureKind::Unknown => "FAILED",
             FailureKind::Usage => "USAGE",
@@ -220,10 +241,39 @@ impl Failure {
     }
 
     /// Changes the kind, and keeps the key, both messages and the source. The causes are dropped, because their
-    /// remedies are for the old kind.
+    /// remedies are for the old kind. An unknown outcome stays as it is.
     pub fn into_kind(mut self, kind: FailureKind) -> Failure {
-        self.0.kind = kind;
-        self.0.causes.clear();
+        if !self.is_outcome_unknown() {
+            self.0.kind = kind;
+            self.0.causes.clear();
+        }
+        self
+    }
+
+    /// Marks the outcome of a write as unknown, and adds entries that may be recorded. The cause key stays, but the
+    /// failure is no longer a refusal.
+    pub fn undecided(mut self, entry_ids: impl IntoIterator<Item = Hash>) -> Failure {
+        let known = self.entry_ids().iter().copied();
+        let ids = BTreeSet::from_iter(known.chain(entry_ids));
+        self.0.key = Some(self.cause_key().to_owned());
+        self.0.kind = FailureKind::Unknown;
+        self.0.causes.retain(|cause| !is_undecided(cause));
+        self.because(Cause::Undecided(ids.into_iter().collect()))
+    }
+
+    /// The failure of a call with an idempotency key. If the nodes did not respond, the call cannot know what an
+    /// earlier call with that key has recorded, so the outcome is unknown.
+    pub fn in_repetition(self) -> Failure {
+        if self.is_retryable() {
+            self.undecided([])
+        } else {
+            self
+        }
+    }
+
+    /// Removes a cause whose remedy does not apply to the caller.
+    pub(crate) fn without(mut self, cause: &Cause) -> Failure {
+        self.0.causes.retain(|other| other != cause);
         self
     }
 
@@ -271,6 +321,10 @@ impl Failure {
             None => self,
         }
     }
+}
+
+fn is_undecided(cause: &Cause) -> bool {
+    matches!(cause, Cause::Undecided(_))
 }
 
 impl fmt::Display for Failure {
@@ -383,6 +437,17 @@ mod tests {
         assert_eq!(failure.chinese().as_deref(), Some("尚未认证"));
         assert_eq!(failure.cause(), None);
         assert!(failure.is_retryable());
+    }
+
+    #[test]
+    fn an_unknown_outcome_is_no_refusal_and_keeps_its_entries() {
+        let [one, two] = [1, 2].map(|byte| Hash([byte; 32]));
+        let failure = Failure::refused("ALLOWANCE_SPENT", "m").undecided([two]);
+        let failure = failure.undecided([one, two]).into_kind(FailureKind::Failed);
+        assert_eq!(failure.entry_ids(), [one, two]);
+        assert_eq!((failure.reason(), failure.refused_for()), ("UNKNOWN", None));
+        assert_eq!(failure.cause_key(), "ALLOWANCE_SPENT");
+        assert!(!Failure::unknown("no response").is_outcome_unknown());
     }
 
     #[test]

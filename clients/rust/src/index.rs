@@ -75,9 +75,8 @@ impl IndexPolicy {
         checkpoint: &CertifiedCheckpoint,
         start_leaf: u64,
     ) -> Result<(), Failure> {
-        // Replicas and a closed session have no log either, which the request for the log reports.
-        let nodes = &session.selector().nodes;
-        if self.without_index || nodes.are_all_replicas() || nodes.closer().is_closed() {
+        // A closed session gets no index either, and the request for the log reports the real cause.
+        if self.without_index || session.closer().is_closed() {
             return Ok(());
         }
         let Err(error) = indexes::check_unread(start_leaf, checkpoint.header().tree_size) else {

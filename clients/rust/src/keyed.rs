@@ -3,14 +3,19 @@
 //! The rule is in `cairn_ledger::runtime::idempotency`. Without an idempotency key, `single` finds an equal entry for
 //! a few minutes.
 
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::entry::again::lifetime_ms;
 use cairn_ledger::entry::{Draft, Signer};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::runtime::idempotency::{self, NAMESPACE};
+use cairn_ledger::runtime::signers::KEY_NAMESPACE;
 use cairn_proto::v1::{self, EntryState, RejectReason};
+use cairn_writes::rotation::{self, Found, Search};
 
+use crate::cause_key::UNDECIDED;
 use crate::failure::Failure;
 use crate::ids::EntryKey;
+use crate::index::{self, IndexSearch, RequiredAnswers};
 use crate::nodes::Backoff;
 use crate::session::Session;
 use crate::sign::sign_draft;
@@ -30,6 +35,9 @@ pub struct Recorded {
 
 /// Records an entry, or finds the entry that this author's key recorded with the idempotency `key`. The draft's nonce
 /// does not matter. Fails with `IDEMPOTENCY_KEY_USED` if the earlier entry has different content.
+///
+/// The outcome is unknown if an earlier signing key of the author has recorded the same content with an idempotency
+/// key, because only that signing key can recognise its idempotency keys.
 pub async fn record(
     session: &Session,
     draft: Draft,
@@ -40,11 +48,23 @@ pub async fn record(
     if key.is_empty() {
         return Err(Failure::usage(idempotency::EMPTY_KEY.to_owned()));
     }
+    let recorded = find_or_record(session, draft, author, approvers, key).await;
+    recorded.map_err(Failure::in_repetition)
+}
+
+async fn find_or_record(
+    session: &Session,
+    draft: Draft,
+    author: &dyn Signer,
+    approvers: &[&dyn Signer],
+    key: &str,
+) -> Result<Recorded, Failure> {
     let nonce = idempotency::nonce(&session.chain.id, author, key)?;
     let raw = idempotency::raw_key(&author.public_key(), &nonce);
     if let Some(found) = earlier(session, &raw, &draft).await? {
         return Ok(found);
     }
+    check_earlier_keys(session, &draft, &author.public_key()).await?;
     clock::check(session, draft.not_after_ms).await?;
     let keyed = idempotency::keyed(&draft, nonce, lifetime_ms(&session.chain), system::random());
     let entry = sign_draft(&session.chain, keyed, author, approvers)?;
@@ -75,6 +95,73 @@ pub async fn record(
         if !backoff.pause().await {
             let message = "the entry with this idempotency key is not certified yet; call again";
             return Err(Failure::unknown(message.to_owned()));
+        }
+    }
+}
+
+/// Fails if another key of the author may have recorded this request.
+async fn check_earlier_keys(session: &Session, draft: &Draft, key: &[u8]) -> Result<(), Failure> {
+    let mut first_authors = session.chain.genesis.authors.iter();
+    if first_authors.any(|author| author.public_key == key) {
+        return Ok(());
+    }
+    let any_age = session.at_any_age();
+    let mut found = any_age.proven_message(KEY_NAMESPACE, key).await?;
+    if found.0.is_none() {
+        // The key may be newer than the response.
+        found = session.proven_message(KEY_NAMESPACE, key).await?;
+    }
+    let (owner, checkpoint): (Option<v1::AuthorKey>, _) = found;
+    let Some(author) = owner.and_then(|owner| Hash::from_slice(&owner.author)) else {
+        let message = format!("the key {} belongs to no author", hex::encode(key));
+        let reason = reject_reason(RejectReason::SignerUnknown);
+        return Err(Failure::refused(reason, message).with_key(reason));
+    };
+    if author.0 == key {
+        return Ok(());
+    }
+    let rotations = search(session, &checkpoint, &Search::for_rotations(&author)).await?;
+    let Some(equal) = Search::for_equal_entries(draft, &rotations) else {
+        return Ok(());
+    };
+    let found = search(session, &checkpoint, &equal).await?;
+    let keys = rotation::keys(&author, &rotations);
+    rotation::check_not_recorded(draft, key, &keys, &found).map_err(|(id, message)| {
+        let failure = Failure::unknown(message).with_named_key(UNDECIDED);
+        failure.undecided([id])
+    })
+}
+
+/// The entries that the indexes of up to two institutions list, in the log that `checkpoint` certifies.
+pub(crate) async fn search(
+    session: &Session,
+    checkpoint: &CertifiedCheckpoint,
+    search: &Search,
+) -> Result<Vec<Found>, Failure> {
+    let request = v1::ListLeavesRequest {
+        kinds: vec![search.kind.into()],
+        subject: search.subject.clone(),
+        ..Default::default()
+    };
+    let mut indexes = IndexSearch::new(session, checkpoint, request, RequiredAnswers::One);
+    let mut found = Vec::new();
+    let mut first = 0;
+    loop {
+        let mut leaves = indexes.leaves_from(first).await.ok_or_else(|| {
+            Failure::unknown(
+                "no node's index responds, so it is unknown whether an earlier key of the author has used this \
+                 idempotency key; call again later",
+            )
+        })?;
+        leaves.retain(|leaf| *leaf < search.end_leaf);
+        if leaves.is_empty() {
+            return Ok(found);
+        }
+        let (verified, entries) = index::proven(session, &leaves, true).await?;
+        for (entry, given) in verified.into_iter().zip(entries) {
+            first = entry.leaf_index + 1;
+            let body = given.entry.unwrap_or_default().body;
+            found.push(Found { entry, body });
         }
     }
 }

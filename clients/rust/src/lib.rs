@@ -30,7 +30,7 @@
 //!         name: "licence/17".to_owned(),
 //!         value: "valid".into(),
 //!         is_public: true,
-//!         // The name must be new. A retry succeeds as long as this is the latest value.
+//!         // The name must be new.
 //!         if_version: Some(0),
 //!     };
 //!     let written = kv::put(session, &put, key).await?;
@@ -68,7 +68,8 @@
 //! # Handle an error
 //!
 //! A [`Failure`](failure::Failure) has a human-readable message, and a stable, machine-readable
-//! [key](failure::Failure::cause_key). If no node responds, the outcome is unknown: the value may have been recorded.
+//! [key](failure::Failure::cause_key). After a timeout, the value may have been recorded. An idempotency key makes the
+//! call safe to repeat.
 //!
 //! ```no_run
 //! use cairn_client::{failure::Failure, kv, ledger::entry::Signer, session::Session};
@@ -80,10 +81,12 @@
 //!         is_public: true,
 //!         if_version: Some(1),
 //!     };
-//!     match kv::put(session, &put, key).await {
+//!     let mut options = kv::PutOptions::default();
+//!     options.idempotency_key = Some("decision 2041");
+//!     match kv::put_with(session, &put, key, options).await {
 //!         Ok(_) => println!("revoked"),
 //!         Err(error) if error.cause_key() == "VERSION_CONFLICT" => println!("version 1 was replaced: {error}"),
-//!         Err(error) if error.is_retryable() => println!("unknown, so repeat this call: {error}"),
+//!         Err(error) if error.is_outcome_unknown() => println!("unknown, so repeat this call: {error}"),
 //!         Err(error) => return Err(error),
 //!     }
 //!     Ok(())

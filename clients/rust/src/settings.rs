@@ -1,5 +1,6 @@
 //! The configuration of a session: which nodes to query, and which ledger to trust.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use cairn_ledger::hash::Hash;
@@ -7,6 +8,7 @@ use cairn_proto::v1;
 
 use crate::age::MAX_AGE;
 use crate::failed_nodes::FailedNodes;
+use crate::session::outbox::Outbox;
 
 /// The default timeout of a call.
 pub const TIMEOUT: Duration = Duration::from_secs(60);
@@ -39,6 +41,8 @@ pub struct Settings {
     pub failed_nodes: FailedNodes,
     /// Receives a human-readable message if a call has been retried for several seconds, once for each session.
     pub show_waiting: Option<fn(&str)>,
+    /// Is told of every entry that a session submits.
+    pub outbox: Option<Arc<dyn Outbox>>,
 }
 
 /// TLS certificates.
@@ -62,6 +66,7 @@ impl Settings {
             local: false,
             failed_nodes: FailedNodes::default(),
             show_waiting: None,
+            outbox: None,
         }
     }
 

@@ -12,7 +12,9 @@ use super::rule::AuthenticatedEntry;
 use crate::data::state::StateError;
 use crate::edition::IDEMPOTENCY_KEYS;
 use crate::entry::{Draft, NotSigned, Signer};
-use crate::hash::{self, Hash};
+use crate::hash::{self, Domain, Hash};
+
+static PUT: Domain = Domain::new("cairn v1 put idempotency key");
 
 /// The map's namespace: the id of an entry, under its [`raw_key`].
 pub const NAMESPACE: &str = "idempotency key";
@@ -33,11 +35,29 @@ const SIGNATURE_TAG: &[u8] = b"cairn v1 idempotency key";
 /// the author's signature of the key, which nobody else can compute.
 pub fn nonce(chain_id: &Hash, author: &dyn Signer, key: &str) -> Result<[u8; 16], NotSigned> {
     let message = [SIGNATURE_TAG, &chain_id.as_bytes()[..], key.as_bytes()].concat();
-    let Hash(secret) = hash::plain(&author.signature(&message)?);
+    Ok(marked(hash::plain(&author.signature(&message)?)))
+}
+
+/// The nonce of one entry of a put with an idempotency key. `group` and `number` tell the entries of a list apart.
+///
+/// The nonce does not depend on the signing key, so a repetition finds the entry after a rotation. In return, anybody
+/// can test a guess of the idempotency key, as with a name.
+pub fn nonce_of_put(author_id: &Hash, key: &str, group: u64, number: u32) -> [u8; 16] {
+    let group = group.to_be_bytes();
+    let number = number.to_be_bytes();
+    marked(PUT.hash_parts(&[&author_id.0, &group, &number, key.as_bytes()]))
+}
+
+/// Whether a nonce stands for an idempotency key.
+pub fn is_keyed(nonce: &[u8]) -> bool {
+    nonce.starts_with(MARK)
+}
+
+fn marked(Hash(hash): Hash) -> [u8; 16] {
     let mut nonce = [0; 16];
     nonce[..4].copy_from_slice(MARK);
-    nonce[4..].copy_from_slice(&secret[..12]);
-    Ok(nonce)
+    nonce[4..].copy_from_slice(&hash[..12]);
+    nonce
 }
 
 /// The key in the map, from the public key that signs as the author, and the nonce.
@@ -95,7 +115,7 @@ pub(crate) fn once<'a, 's>(
     rule: impl FnOnce(&mut Ctx<'a, 's>) -> Result<Decided, StateError>,
 ) -> Result<Decided, StateError> {
     let envelope = entry.envelope;
-    if !IDEMPOTENCY_KEYS.is_in(ctx.edition) || !envelope.nonce.starts_with(MARK) {
+    if !IDEMPOTENCY_KEYS.is_in(ctx.edition) || !is_keyed(&envelope.nonce) {
         return rule(ctx);
     }
     let raw = raw_key(&envelope.author, &envelope.nonce);

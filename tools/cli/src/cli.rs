@@ -29,9 +29,10 @@ Exit codes:
   10  invalid proof
   11  a certificate has too few cosignatures, or an entry has too few approvals
   12  a fork or a rollback: two certificates that contradict each other
+  13  the outcome of a write is unknown: the write may be recorded, now or later
 
 With -o json, an error also has the fields \"cause\", such as NO_QUORUM, and \"retryable\", which is
-true if a retry can succeed.
+true if a retry can succeed. With exit code 13, \"entry_ids\" lists the entries that were sent.
 
 Examples:
   cairn status --genesis genesis.bin

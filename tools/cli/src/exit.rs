@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use cairn_client::cause::Cause;
 use cairn_client::failure::FailureKind;
 use cairn_files::shell::quoted_path;
+use cairn_ledger::hash::Hash;
 use cairn_lists::table::Asked;
 use serde::Serialize;
 
@@ -14,6 +15,9 @@ pub use cairn_client::failure::Failure;
 
 /// The exit code, as listed by `cairn --help`.
 pub fn code(failure: &Failure) -> u8 {
+    if failure.is_outcome_unknown() {
+        return 13;
+    }
     match failure.kind() {
         FailureKind::Failed | FailureKind::Refused | FailureKind::Unknown => 1,
         FailureKind::Usage => 2,
@@ -32,6 +36,8 @@ struct ErrorView<'a> {
     bad_lines: Option<Vec<BadLineView<'a>>>,
     cause: &'a str,
     #[serde(skip_serializing_if = "Option::is_none")]
+    entry_ids: Option<Vec<String>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     latest_as_of_ms: Option<u64>,
     message: String,
     reason: &'static str,
@@ -40,13 +46,15 @@ struct ErrorView<'a> {
 
 /// The failure for programs. `reason` goes with the exit code, and `cause` is more specific.
 pub fn json(failure: &Failure) -> impl Serialize {
-    let latest_as_of_ms = match failure.cause() {
-        Some(Cause::OldAnswer(as_of_ms)) => Some(*as_of_ms),
+    let latest_as_of_ms = failure.causes().iter().find_map(|cause| match cause {
+        Cause::OldAnswer(as_of_ms) => Some(*as_of_ms),
         _ => None,
-    };
+    });
+    let entry_ids = || failure.entry_ids().iter().map(Hash::to_string).collect();
     let error = ErrorView {
         bad_lines: failure.bad_lines().map(bad_lines::views),
         cause: failure.cause_key(),
+        entry_ids: failure.is_outcome_unknown().then(entry_ids),
         latest_as_of_ms,
         message: message(failure),
         reason: failure.reason(),
@@ -135,7 +143,11 @@ fn advice(cause: &Cause) -> Option<String> {
         | Cause::Incomplete => return None,
         Cause::NeedsIntent(intent) => format!("if that is intended, add --{}", intent.option),
         Cause::OtherLedger => "specify a node of your ledger with --node".to_owned(),
-        Cause::Undecided(id) => format!("check it with: cairn entry status {id}"),
+        Cause::Undecided(ids) => match &ids[..] {
+            [] => "the outcome is unknown".to_owned(),
+            [id] => format!("the outcome is unknown; check it with: cairn entry status {id}"),
+            _ => format!("the outcome of {} entries is unknown; -o json lists their ids", ids.len()),
+        },
         Cause::OldAnswer(_) => {
             "try other nodes with --node, or accept a stale response with --max-age SECONDS or --max-age any"
                 .to_owned()
@@ -201,6 +213,7 @@ mod tests {
             (Failure::invalid_proof("m"), 10, "INVALID_PROOF"),
             (Failure::quorum_not_met("m"), 11, "QUORUM_NOT_MET"),
             (Failure::fork("m"), 12, "FORK"),
+            (Failure::unknown("m").undecided([Hash::ZERO]), 13, "UNKNOWN"),
         ];
         for (failure, exit, reason) in failures {
             assert_eq!((code(&failure), failure.reason()), (exit, reason));

@@ -1,11 +1,13 @@
 //! Flags that every command accepts: which nodes to ask, which ledger to trust, how to print.
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::Duration;
 
 use cairn_client::failed_nodes::FailedNodes;
 use cairn_client::file::text_file;
 use cairn_client::ids::parse_hash;
+use cairn_client::session::SentEntries;
 use cairn_client::session::read_genesis;
 use cairn_client::settings::{MAX_TIMEOUT, Settings, Tls};
 use cairn_client::text;
@@ -110,6 +112,9 @@ pub struct Global {
     /// Shared by all sessions of the command, so that it warns of each node once.
     #[arg(skip)]
     pub failed_nodes: FailedNodes,
+    /// The entries that the command has sent.
+    #[arg(skip)]
+    pub sent_entries: Arc<SentEntries>,
     /// Tells the user what a slow call waits for.
     #[arg(skip)]
     pub show_waiting: Option<fn(&str)>,
@@ -208,6 +213,7 @@ impl Global {
             max_age: self.max_age.0.filter(|_| !self.accepts_any_age),
             failed_nodes: self.failed_nodes.clone(),
             show_waiting: self.show_waiting,
+            outbox: Some(self.sent_entries.clone()),
         };
         Ok(settings.with_replicas(&self.replicas))
     }

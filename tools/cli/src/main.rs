@@ -121,6 +121,7 @@ fn main() -> ExitCode {
             ExitCode::SUCCESS
         }
         Err(failure) => {
+            let failure = global.sent_entries.explain(failure);
             let failure = passphrase::advise(failure, global.passphrase_file.as_deref());
             output::failure(&global, &failure);
             ExitCode::from(exit::code(&failure))

@@ -29,15 +29,6 @@ pub fn check_author(is_revoked: bool, allow_revoked: bool) -> Result<(), JsError
     })
 }
 
-/// Checks that the ledger can erase a restricted value.
-#[wasm_bindgen(js_name = checkErasable)]
-pub fn check_erasable(known: &Known) -> Result<(), JsError> {
-    kv::check_erasable(&known.pinned.chain().genesis).map_err(|message| {
-        let message = format!("{message}; if that is intended, pass {{ allowUnerasable: true }}");
-        crate::error_of("Refused", kv::LEDGER_CANNOT_ERASE, message)
-    })
-}
-
 /// The proof file with the pages in these answers of `ListVersions`, and with `bodies`. Nothing is verified here.
 #[wasm_bindgen(js_name = withPages)]
 pub fn with_pages(

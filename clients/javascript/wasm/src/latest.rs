@@ -61,12 +61,6 @@ impl LatestValues {
         self.checkpoint.header().tree_size as f64
     }
 
-    /// The height of the certified block.
-    #[wasm_bindgen(getter)]
-    pub fn height(&self) -> f64 {
-        self.checkpoint.header().height as f64
-    }
-
     /// The edition of the certified block.
     #[wasm_bindgen(getter)]
     pub fn edition(&self) -> u32 {

@@ -32,9 +32,9 @@ pub struct Known {
 /// An entry that is to be signed.
 #[wasm_bindgen]
 pub struct Wanted {
-    draft: Draft,
+    pub(crate) draft: Draft,
     lifetime_ms: u64,
-    author: ed25519_dalek::SigningKey,
+    pub(crate) author: ed25519_dalek::SigningKey,
     approvers: Vec<ed25519_dalek::SigningKey>,
 }
 

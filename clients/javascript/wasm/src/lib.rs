@@ -6,7 +6,7 @@
 //!
 //! - `ledger`: signing and verifying for one ledger, from its genesis and members.
 //! - `kv`: reads of one name. `latest`: the latest versions of many names. `listing`: all values of one author.
-//! - `put`: one call that puts values. `confusable`: finds new names that look like existing names.
+//! - `put`: one call that puts values. `rotation`: idempotency keys after a change of the signing key.
 //! - `log`: pages of entries. `watch`: the changes of one author's register.
 //! - `indexes`: how many indexes a listing or a watch needs.
 //! - `offline`: hashes, signed entries as files, and proofs.
@@ -15,7 +15,6 @@
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
-mod confusable;
 mod indexes;
 mod kv;
 mod latest;
@@ -25,6 +24,7 @@ mod log;
 mod offline;
 mod passes;
 mod put;
+mod rotation;
 mod trust;
 mod watch;
 
@@ -43,6 +43,14 @@ use wasm_bindgen::prelude::wasm_bindgen;
 #[wasm_bindgen(js_name = isTemporary)]
 pub fn is_temporary(code: &str, reason: &str, has_retry_delay: bool) -> bool {
     cairn_proto::status::is_temporary(code, reason, has_retry_delay)
+}
+
+/// Whether a node may have queued an entry before it responded with a temporary error that has this reason.
+#[wasm_bindgen(js_name = mayBeRecorded)]
+pub fn may_be_recorded(reason: &str) -> bool {
+    let mut attempts = cairn_writes::Attempts::default();
+    attempts.note_error("UNAVAILABLE", reason, false);
+    attempts.may_be_recorded()
 }
 
 /// An id of 64 hex digits; `what` names it.

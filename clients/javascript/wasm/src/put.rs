@@ -1,456 +1,386 @@
-//! One call that puts values: what becomes of each value, and the entries for them. `put.ts` talks to the nodes.
+//! The state machine of a put, from `cairn-writes`. `put.ts` performs its requests.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
+use std::sync::Arc;
 
-use cairn_ledger::apps::kv::decide::{self, Decision, Outcome, Seen, Write};
-use cairn_ledger::apps::kv::{self, Prepared, Put, Writer, recorded};
-use cairn_ledger::data::transaction::MAX_WRITES;
-use cairn_ledger::encoding::{canonical, visible};
-use cairn_ledger::entry::{self, Draft, again, draft_lifetime};
-use cairn_ledger::hash::{self, Hash};
-use cairn_ledger::verify::Version;
-use cairn_proto::v1;
+use cairn_ledger::apps::kv::decide::Write;
+use cairn_ledger::apps::kv::{LEDGER_CANNOT_ERASE, Put};
+use cairn_ledger::chain::Chain;
+use cairn_ledger::verify::{self, VerifiedValue};
+use cairn_writes::{
+    Freshness, Goal, Mode, Options, PutError, Report, Request, Response, StopCause, Stopped,
+    Ticket, Verdict, Written,
+};
 use ed25519_dalek::SigningKey;
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::*;
 
-use crate::confusable::ConfusableSearch;
 use crate::latest::LatestValues;
-use crate::ledger::{Known, refused};
+use crate::ledger::Known;
 use crate::offline::draft;
-use crate::{error_of, id, key};
+use crate::rotation::{FoundEntries, search_json};
+use crate::{error_of, key, object};
 
-/// The most conflicts for which an earlier version is read. That version only improves the message.
-const MAX_EXPLAINED: usize = 10;
-/// The reason with which a node would refuse the entry.
-const ENTRY_TOO_LARGE: &str = "ENTRY_TOO_LARGE";
-
-/// The values of one call, in the caller's order.
+/// The values of a call, in the caller's order.
 #[wasm_bindgen]
-pub struct PutCall {
-    chain_id: Hash,
-    key: SigningKey,
-    author: Hash,
-    began_ms: u64,
-    is_atomic: bool,
-    rows: Vec<Row>,
-    names: BTreeSet<String>,
-}
-
-/// One value of a call.
-struct Row {
-    write: Write,
-    /// `None`: it was neither compared nor assumed to be the next version.
-    decision: Option<Decision>,
-    /// The latest version, if the value is not written.
-    latest: Option<Box<Version>>,
-    /// The version that this value was to get, if another entry has taken it. Otherwise 0.
-    lost_version: u64,
-    /// Kept if it did not fit into the last transaction.
-    prepared: Option<Prepared>,
-    /// The entry with which this call has recorded the value.
-    recorded: Option<Location>,
-}
-
-#[derive(Clone, Copy)]
-struct Location {
-    entry_id: Hash,
-    leaf_index: u64,
-    position: Option<u16>,
-}
-
-/// A signed entry with some values of a call.
-#[wasm_bindgen]
-pub struct Packed {
-    entry: v1::SignedEntry,
-    /// The index of each value in its call, with its position in the transaction.
-    rows: Vec<(usize, Option<u16>)>,
-}
+#[derive(Default)]
+pub struct PutValues(Vec<Write>);
 
 #[wasm_bindgen]
-impl Packed {
-    /// The draft file.
-    #[wasm_bindgen(getter)]
-    pub fn file(&self) -> String {
-        draft(&self.entry)
-    }
-
-    /// The number of values.
-    #[wasm_bindgen(getter)]
-    pub fn count(&self) -> usize {
-        self.rows.len()
-    }
-}
-
-#[wasm_bindgen]
-impl PutCall {
-    /// A call without values. An atomic call writes all of its values in one entry, or none.
+impl PutValues {
+    /// No values.
     #[wasm_bindgen(constructor)]
-    pub fn new(known: &Known, secret: &[u8], is_atomic: bool) -> Result<PutCall, JsError> {
-        Ok(PutCall {
-            chain_id: known.pinned.chain().id,
-            key: key(secret)?,
-            author: Hash::default(),
-            began_ms: 0,
-            is_atomic,
-            rows: Vec::new(),
-            names: BTreeSet::new(),
-        })
+    pub fn new() -> PutValues {
+        PutValues::default()
     }
 
-    /// Checks a value, and adds it.
-    pub fn add(
-        &mut self,
-        name: String,
-        value: Vec<u8>,
-        is_public: bool,
-        if_version: Option<f64>,
-    ) -> Result<(), JsError> {
-        let put = Put {
+    /// Adds a value.
+    pub fn add(&mut self, name: String, value: Vec<u8>, is_public: bool, if_version: Option<f64>) {
+        self.0.push(Write::from(Put {
             name,
             value: value.into(),
             is_public,
             if_version: if_version.map(|version| version as u64),
-        };
-        if self.is_atomic && self.rows.len() == MAX_WRITES {
-            let message = format!("nothing was put: a transaction has at most {MAX_WRITES} writes");
-            return Err(error_of("Refused", ENTRY_TOO_LARGE, message));
+        }));
+    }
+}
+
+/// A verified value of the map.
+#[wasm_bindgen]
+pub struct MapValue(VerifiedValue);
+
+#[wasm_bindgen]
+impl MapValue {
+    /// Verifies a proof file, which must be that of this key. The key is in hex.
+    #[wasm_bindgen(constructor)]
+    pub fn new(known: &Known, file: &str, namespace: &str, key: &str) -> Result<MapValue, JsError> {
+        let value = known.map_value(file)?;
+        if value.namespace != namespace || hex::encode(&value.key) != key {
+            return Err(JsError::new("the node proved something else"));
         }
-        let usage = |why: &str| {
-            let name = visible::escape(&put.name);
-            error_of("Usage", "", format_args!("\"{name}\" was not put; {why}"))
+        Ok(MapValue(value))
+    }
+
+    /// The size of the certified log.
+    #[wasm_bindgen(getter, js_name = treeSize)]
+    pub fn tree_size(&self) -> f64 {
+        self.0.checkpoint.header().tree_size as f64
+    }
+
+    /// The edition of the certified block.
+    #[wasm_bindgen(getter)]
+    pub fn edition(&self) -> u32 {
+        self.0.checkpoint.header().rules_version
+    }
+
+    /// Until when nothing newer was known.
+    #[wasm_bindgen(getter, js_name = latestAsOfMs)]
+    pub fn latest_as_of_ms(&self) -> f64 {
+        self.0.checkpoint.latest_as_of_ms() as f64
+    }
+}
+
+/// What the state machine borrows.
+struct Inputs {
+    chain: Arc<Chain>,
+    writes: Vec<Write>,
+    key: SigningKey,
+}
+
+type Machine<'a> = cairn_writes::PutCall<'a>;
+
+self_cell::self_cell!(
+    struct OwnedMachine {
+        owner: Inputs,
+        #[not_covariant]
+        dependent: Machine,
+    }
+);
+
+/// One call that puts values.
+#[wasm_bindgen]
+pub struct PutCall {
+    machine: OwnedMachine,
+    /// The reads that are in progress.
+    reads: BTreeMap<Ticket, Request>,
+}
+
+#[wasm_bindgen]
+impl PutCall {
+    /// Checks the values. `options` is a JSON object, and `seed` has 32 random bytes.
+    #[wasm_bindgen(constructor)]
+    pub fn new(
+        known: &Known,
+        values: &mut PutValues,
+        secret: &[u8],
+        options: &str,
+        now_ms: f64,
+        seed: &[u8],
+    ) -> Result<PutCall, JsError> {
+        let options = read_options(options)?;
+        let seed = seed.try_into()?;
+        let inputs = Inputs {
+            chain: known.pinned.chain().clone(),
+            writes: std::mem::take(&mut values.0),
+            key: key(secret)?,
         };
-        put.check().map_err(|why| usage(&why))?;
-        if !self.names.insert(put.name.clone()) {
-            return Err(usage("the name is in the list twice, so nothing was put"));
-        }
-        self.rows.push(Row {
-            write: put.into(),
-            decision: None,
-            latest: None,
-            lost_version: 0,
-            prepared: None,
-            recorded: None,
+        let machine = OwnedMachine::try_new(inputs, |Inputs { chain, writes, key }| {
+            Machine::new(chain, writes, key, options, now_ms as u64, seed)
         });
-        Ok(())
-    }
-
-    /// Checks the ledger's edition.
-    #[wasm_bindgen(js_name = checkEdition)]
-    pub fn check_edition(&self, known: &Known) -> Result<(), JsError> {
-        let check = if self.is_atomic {
-            Put::check_transactions
-        } else {
-            Put::check_edition
-        };
-        check(known.edition()?).map_err(refused)
-    }
-
-    /// Takes the id of the key's author, and the time from which a certificate is newer than the call.
-    pub fn begin(&mut self, author: &str, began_ms: f64) -> Result<(), JsError> {
-        self.author = id("the author's id", author)?;
-        self.began_ms = began_ms as u64;
-        Ok(())
-    }
-
-    /// Decides without a read that each `if_version` is the latest version.
-    #[wasm_bindgen(js_name = assumeVersions)]
-    pub fn assume_versions(&mut self) {
-        for row in &mut self.rows {
-            row.decision = row.write.as_expected();
-        }
-    }
-
-    /// The name hashes of these values.
-    #[wasm_bindgen(js_name = nameHashes)]
-    pub fn name_hashes(&self, indexes: &[u32]) -> Vec<String> {
-        let hash = |index: &u32| self.name_hash(*index as usize).to_string();
-        indexes.iter().map(hash).collect()
-    }
-
-    /// Whether `latest` lacks a version that the caller has specified for one of these values.
-    #[wasm_bindgen(js_name = lacksExpected)]
-    pub fn lacks_expected(&self, indexes: &[u32], latest: &LatestValues) -> bool {
-        indexes.iter().zip(&latest.versions).any(|(index, latest)| {
-            self.rows[*index as usize].write.expected_version() > Some(number(latest.as_ref()))
+        let machine = machine.map_err(|error| {
+            let (class, reason, message) = describe(error);
+            error_of(class, reason, message)
+        })?;
+        Ok(PutCall {
+            machine,
+            reads: BTreeMap::new(),
         })
     }
 
-    /// Whether all of these values would be written after `latest`.
-    #[wasm_bindgen(js_name = writesAll)]
-    pub fn writes_all(&self, indexes: &[u32], latest: &LatestValues) -> Result<bool, JsError> {
-        let writer = Writer::new(self.chain_id, self.author, &self.key);
-        for (index, version) in indexes.iter().zip(&latest.versions) {
-            let row = &self.rows[*index as usize];
-            let decision = row.decide(&writer, version.as_ref(), None, false)?;
-            if !decision.outcome.is_written() {
-                return Ok(false);
-            }
+    /// The next request that can start now, as a JSON object with its `ticket`.
+    #[wasm_bindgen(js_name = nextRequest)]
+    pub fn next_request(&mut self, now_ms: f64) -> Option<String> {
+        let (ticket, request) = self
+            .machine
+            .with_dependent_mut(|_, machine| machine.next_request(now_ms as u64))?;
+        let mut shown = request_json(&request);
+        shown["ticket"] = ticket.into();
+        if let Some(freshness) = freshness(&request) {
+            shown["isCurrent"] = freshness.is_current.into();
+            self.reads.insert(ticket, request);
         }
-        Ok(true)
+        Some(shown.to_string())
     }
 
-    /// Decides what becomes of the first of these values.
-    pub fn decide(&mut self, indexes: &[u32], latest: LatestValues) -> Result<(), JsError> {
-        let writer = Writer::new(self.chain_id, self.author, &self.key);
-        let is_from_after_start = latest.checkpoint.latest_as_of_ms() >= self.began_ms;
-        for (index, version) in indexes.iter().zip(latest.versions) {
-            let row = &mut self.rows[*index as usize];
-            let mut decision = row.decide(&writer, version.as_ref(), None, is_from_after_start)?;
-            if decision.outcome == Outcome::Restricted && row.decision.is_some() {
-                // Its error would say that nothing was put.
-                decision.outcome = Outcome::Conflicting;
-            }
-            row.lost_version = row.version_lost_to(version.as_ref());
-            row.latest = version
-                .filter(|_| !decision.outcome.is_written())
-                .map(Box::new);
-            row.decision = Some(decision);
-            row.prepared = None;
-        }
-        Ok(())
+    /// Whether a value of the map is recent enough for its request.
+    #[wasm_bindgen(js_name = acceptsMapValue)]
+    pub fn accepts_map_value(&self, ticket: Ticket, value: &MapValue) -> bool {
+        self.freshness(ticket).accepts(&value.0.checkpoint)
     }
 
-    /// Decides a transaction as a whole, after all of its values were compared. Unless the call is a
-    /// repetition, each value is either written or a conflict.
-    #[wasm_bindgen(js_name = decideTransaction)]
-    pub fn decide_transaction(&mut self) {
-        let writes = Vec::from_iter(self.rows.iter().map(|row| row.write.clone()));
-        let decisions = self.rows.iter().filter_map(|row| row.decision.as_ref());
-        if decide::is_repetition(&writes, decisions) {
-            return;
-        }
-        for row in self.rows.iter_mut().filter(|row| row.lost_version > 0) {
-            if let Some(decision) = &mut row.decision {
-                row.write.lose_transaction(decision, row.lost_version);
-            }
-        }
-        let decisions = self.rows.iter_mut().filter_map(|row| row.decision.as_mut());
-        decide::join(&writes, decisions);
+    /// Whether versions are recent enough for their request.
+    #[wasm_bindgen(js_name = acceptsVersions)]
+    pub fn accepts_versions(&self, ticket: Ticket, latest: &LatestValues) -> bool {
+        self.freshness(ticket).accepts(&latest.checkpoint)
     }
 
-    /// The values that are to be submitted.
-    pub fn due(&self) -> Vec<u32> {
-        self.indexes(|row| row.due_version().is_some())
-    }
-
-    /// The values that have to be compared again, under a certificate from after the call began.
-    pub fn undecided(&self) -> Vec<u32> {
-        self.indexes(|row| !row.decision.as_ref().is_some_and(|made| made.is_final))
-    }
-
-    /// The search for new names that look like existing ones.
-    #[wasm_bindgen(js_name = confusableSearch)]
-    pub fn confusable_search(&self) -> ConfusableSearch {
-        let names = self.rows.iter().map(|row| row.write.put.name.clone());
-        let new = self.indexes(|row| row.has(Outcome::New)).into_iter();
-        let new = new.map(|index| index as usize).collect();
-        ConfusableSearch::new(self.author, names.collect(), &new)
-    }
-
-    /// Signs an entry with the first of these due values, and with 16 random bytes. The entry of an atomic call has
-    /// all values. A draft lives longer, so that the approver has time.
-    pub fn pack(
-        &mut self,
+    /// Whether the checkpoint in a node's response is recent enough for its request.
+    #[wasm_bindgen(js_name = acceptsCheckpoint)]
+    pub fn accepts_checkpoint(
+        &self,
+        ticket: Ticket,
         known: &Known,
-        indexes: &[u32],
-        random: &[u8],
-        now_ms: f64,
-        is_draft: bool,
-    ) -> Result<Packed, JsError> {
-        let chain = known.pinned.chain();
-        let indexes = Vec::from_iter(indexes.iter().take(MAX_WRITES).map(|at| *at as usize));
-        let (unsigned, count) = if known.has_transactions() {
-            self.transaction(known, &indexes)?
-        } else {
-            let row = &self.rows[indexes[0]];
-            let version = row.due_version().unwrap_or_default();
-            let put = &row.write.put;
-            (put.draft(&chain.id, &self.author.0, &self.key, version)?, 1)
-        };
-        let lifetime_ms = if is_draft {
-            draft_lifetime::of(chain, unsigned.kind)
-        } else {
-            again::lifetime_ms(chain)
-        };
-        let unsigned = Draft {
-            nonce: random.try_into()?,
-            not_after_ms: now_ms as u64 + lifetime_ms,
-            ..unsigned
-        };
-        let entry = entry::compose(&chain.id, unsigned, &self.key, &[]);
-        let writes = recorded::writes(&canonical::decode(&entry.envelope)?, &entry.body, &[]);
-        let writes = writes.unwrap_or_default();
-        let positioned = |index: &usize| {
-            let at = writes.binary_search_by_key(&self.name_hash(*index), |write| write.name_hash);
-            (*index, at.ok().and_then(|at| writes[at].position))
-        };
-        let rows = indexes[..count].iter().map(positioned).collect();
-        Ok(Packed { entry, rows })
+        response: &str,
+    ) -> Result<bool, JsError> {
+        Ok(self.freshness(ticket).accepts(&known.certified(response)?))
     }
 
-    /// Notes that an entry is certified at this leaf.
-    pub fn record(&mut self, packed: &Packed, leaf_index: f64) {
-        let entry_id = hash::plain(&packed.entry.envelope);
-        for (index, position) in &packed.rows {
-            self.rows[*index].recorded = Some(Location {
-                entry_id,
-                leaf_index: leaf_index as u64,
-                position: *position,
-            });
-        }
+    /// Whether `latest` lacks a version that the caller has read.
+    #[wasm_bindgen(js_name = lacksExpected)]
+    pub fn lacks_expected(&self, ticket: Ticket, latest: &LatestValues) -> bool {
+        matches!(self.reads.get(&ticket), Some(Request::Versions(request)) if request.lacks_expected(&latest.versions))
     }
 
-    /// A JSON array with the index of some conflicts, and the map's key of the earlier version that may have the value.
-    #[wasm_bindgen(js_name = earlierKeys)]
-    pub fn earlier_keys(&self) -> String {
-        let conflicts = self.indexes(|row| row.has(Outcome::Conflicting));
-        let keys = conflicts.iter().take(MAX_EXPLAINED).filter_map(|index| {
-            let row = &self.rows[*index as usize];
-            let version = row.write.earlier_version(number(row.latest.as_deref()))?;
-            let key = kv::earlier_key(&self.name_hash(*index as usize), version);
-            Some(json!([index, hex::encode(key)]))
-        });
-        Value::from_iter(keys).to_string()
+    /// Takes a value of the map.
+    #[wasm_bindgen(js_name = receiveMapValue)]
+    pub fn receive_map_value(&mut self, ticket: Ticket, value: MapValue) {
+        let VerifiedValue {
+            value, checkpoint, ..
+        } = value.0;
+        self.receive(ticket, Response::Map { value, checkpoint });
     }
 
-    /// Words a conflict again, with the proof file of such a key.
-    pub fn explain(&mut self, known: &Known, index: usize, file: &str) -> Result<(), JsError> {
-        let earlier = known
-            .map_value(file)?
-            .value
-            .map(|state| canonical::decode(&state));
-        let earlier: Option<v1::KvState> = earlier.transpose()?;
-        let writer = Writer::new(self.chain_id, self.author, &self.key);
-        let row = &mut self.rows[index];
-        let decision = row.decide(&writer, row.latest.as_deref(), earlier.as_ref(), true)?;
-        if decision.outcome == Outcome::Conflicting {
-            row.decision = Some(decision);
-        }
+    /// Takes the versions of names.
+    #[wasm_bindgen(js_name = receiveVersions)]
+    pub fn receive_versions(&mut self, ticket: Ticket, latest: LatestValues) {
+        let response = Response::Versions {
+            versions: latest.versions,
+            checkpoint: latest.checkpoint,
+        };
+        self.receive(ticket, response);
+    }
+
+    /// Notes that a node has the awaited certificate.
+    #[wasm_bindgen(js_name = receiveCertificate)]
+    pub fn receive_certificate(&mut self, ticket: Ticket) {
+        self.receive(ticket, Response::Certificate);
+    }
+
+    /// Takes the result of a search.
+    #[wasm_bindgen(js_name = receiveSearch)]
+    pub fn receive_search(&mut self, ticket: Ticket, found: FoundEntries) {
+        self.receive(ticket, Response::Search(found.0));
+    }
+
+    /// Takes the proof file of an entry.
+    #[wasm_bindgen(js_name = receiveEntry)]
+    pub fn receive_entry(&mut self, ticket: Ticket, file: &str) -> Result<(), JsError> {
+        let chain = &self.machine.borrow_owner().chain;
+        let receipt = verify::open_file(&chain.id, file.as_bytes())?.receipt;
+        let entry = verify::receipt(chain, &receipt.unwrap_or_default(), None)?;
+        let response = Response::Entry {
+            leaf_index: entry.leaf_index,
+            envelope: entry.envelope,
+        };
+        self.receive(ticket, response);
         Ok(())
     }
 
-    /// A JSON array with the `index` and the `remark` of each value that is refused for this reason.
-    pub fn refusals(&self, reason: &str) -> String {
-        let decided = self.rows.iter().enumerate();
-        let refusals = decided.filter_map(|(index, row)| {
-            let decision = row.decision.as_ref()?;
-            (decision.outcome.refusal() == Some(reason))
-                .then(|| json!({ "index": index, "remark": decision.remark }))
-        });
-        Value::from_iter(refusals).to_string()
+    /// Takes a JSON array that has, for each of the first entries, its `leafIndex` or the `height` of its rejection.
+    #[wasm_bindgen(js_name = receiveVerdicts)]
+    pub fn receive_verdicts(&mut self, ticket: Ticket, verdicts: &str) -> Result<(), JsError> {
+        let verdicts: Vec<Value> = serde_json::from_str(verdicts)?;
+        let verdict = |given: &Value| match given["leafIndex"].as_u64() {
+            Some(leaf_index) => Verdict::Accepted { leaf_index },
+            None => Verdict::Lost {
+                height: given["height"].as_u64().unwrap_or(0),
+                is_proven: false,
+            },
+        };
+        let verdicts = verdicts.iter().map(verdict).collect();
+        self.receive(ticket, Response::Submit(verdicts));
+        Ok(())
     }
 
-    /// The message of the call if the values with these remarks are refused for this reason.
-    pub fn failure(&self, reason: &str, remarks: Vec<String>) -> String {
-        let mut refused = Outcome::REFUSED.into_iter();
-        let outcome = refused.find(|outcome| outcome.refusal() == Some(reason));
-        let outcome = outcome.unwrap_or(Outcome::Conflicting);
-        if self.is_atomic && outcome == Outcome::Conflicting {
-            return Outcome::transaction_failure(&remarks);
-        }
-        outcome.failure(&remarks, self.rows.len())
+    /// Notes that a request has failed.
+    pub fn fail(&mut self, ticket: Ticket, may_be_recorded: bool) {
+        self.reads.remove(&ticket);
+        self.machine
+            .with_dependent_mut(|_, machine| machine.fail(ticket, may_be_recorded));
     }
 
-    /// A JSON array with the certified version of each value.
-    pub fn results(&self) -> String {
-        // One value after the other, because a tree of all would need ten times the memory.
-        let results = Vec::from_iter(self.rows.iter().map(|row| row.result().to_string()));
-        format!("[{}]", results.join(","))
+    /// The result of a call that has ended, as a JSON object.
+    pub fn finish(&mut self) -> String {
+        self.machine
+            .with_dependent_mut(|inputs, machine| match machine.finish() {
+                Ok(report) => report_json(&inputs.writes, &report),
+                Err(stopped) => stopped_json(stopped).to_string(),
+            })
     }
 }
 
 impl PutCall {
-    fn name_hash(&self, index: usize) -> Hash {
-        kv::name_hash(&self.author.0, &self.rows[index].write.put.name)
+    fn freshness(&self, ticket: Ticket) -> Freshness {
+        let request = self.reads.get(&ticket);
+        request.and_then(freshness).unwrap_or_default()
     }
 
-    fn indexes(&self, is_wanted: impl Fn(&Row) -> bool) -> Vec<u32> {
-        let rows = (0..).zip(&self.rows).filter(|(_, row)| is_wanted(row));
-        rows.map(|(index, _)| index).collect()
-    }
-
-    /// The transaction of as many of these values as fit, and their number.
-    fn transaction(&mut self, known: &Known, indexes: &[usize]) -> Result<(Draft, usize), JsError> {
-        let writer = Writer::new(self.chain_id, self.author, &self.key);
-        let mut writes = Vec::new();
-        for index in indexes {
-            let row = &mut self.rows[*index];
-            writes.push(match row.prepared.take() {
-                Some(prepared) => prepared,
-                None => writer.prepare(&row.write.put, row.due_version().unwrap_or_default())?,
-            });
-        }
-        let chain = known.pinned.chain();
-        let count = kv::fitting(chain, &writes);
-        if count == 0 || (self.is_atomic && count < writes.len()) {
-            let limit = chain.limits().max_entry_bytes;
-            let message = format!(
-                "nothing more was put: an entry of this ledger has at most {limit} bytes, so only the first {count} of \
-                 these {} values fit into one transaction",
-                writes.len()
-            );
-            return Err(error_of("Refused", ENTRY_TOO_LARGE, message));
-        }
-        for (index, prepared) in indexes[count..].iter().zip(writes.split_off(count)) {
-            self.rows[*index].prepared = Some(prepared);
-        }
-        Ok((kv::transaction(writes), count))
+    fn receive(&mut self, ticket: Ticket, response: Response) {
+        self.reads.remove(&ticket);
+        self.machine
+            .with_dependent_mut(|_, machine| machine.receive(ticket, response));
     }
 }
 
-impl Row {
-    fn has(&self, outcome: Outcome) -> bool {
-        self.decision.as_ref().map(|decision| decision.outcome) == Some(outcome)
-    }
+/// Whether a rejection with this reason means that the entry has lost a race.
+#[wasm_bindgen(js_name = isLostRace)]
+pub fn is_lost_race(reason: &str) -> bool {
+    Verdict::is_lost_race(reason)
+}
 
-    /// The version that the value is to get, unless it is recorded or is not written.
-    fn due_version(&self) -> Option<u64> {
-        let decision = self.decision.as_ref()?;
-        (decision.outcome.is_written() && self.recorded.is_none()).then_some(decision.version)
-    }
+fn read_options(json: &str) -> Result<Options, JsError> {
+    let given = Value::Object(object("the options", json)?);
+    let (mode, goal) = match given["mode"].as_str() {
+        Some("single") => (Mode::Single, Goal::Record),
+        Some("list") => (Mode::List, Goal::Record),
+        Some("draft") => (Mode::Transaction, Goal::Draft),
+        _ => (Mode::Transaction, Goal::Record),
+    };
+    Ok(Options {
+        mode,
+        goal,
+        idempotency_key: given["idempotencyKey"].as_str().map(str::to_owned),
+        allow_confusable: given["allowConfusable"] == true,
+        allow_unerasable: given["allowUnerasable"] == true,
+        may_skip_read: mode == Mode::Transaction,
+    })
+}
 
-    /// Like the field `lost_version`, after `latest` is known.
-    fn version_lost_to(&self, latest: Option<&Version>) -> u64 {
-        let taken = self.due_version().filter(|due| *due <= number(latest));
-        taken.unwrap_or(self.lost_version)
+fn freshness(request: &Request) -> Option<Freshness> {
+    match request {
+        Request::Map { freshness, .. }
+        | Request::Certificate(freshness)
+        | Request::Search(_, freshness) => Some(*freshness),
+        Request::Versions(request) => Some(request.freshness),
+        Request::Entry(_) | Request::Submit(_) => None,
     }
+}
 
-    fn decide(
-        &self,
-        writer: &Writer<'_>,
-        latest: Option<&Version>,
-        earlier: Option<&v1::KvState>,
-        is_from_after_start: bool,
-    ) -> Result<Decision, JsError> {
-        let seen = Seen {
-            latest: latest.map(Version::as_latest),
-            earlier,
-            is_from_after_start,
-            has_lost: self.version_lost_to(latest) > 0,
-        };
-        Ok(self.write.decide(writer, seen)?)
+fn request_json(request: &Request) -> Value {
+    match request {
+        Request::Map { namespace, key, .. } => {
+            json!({ "kind": "map", "namespace": namespace, "key": hex::encode(key) })
+        }
+        Request::Versions(request) => json!({
+            "kind": "versions",
+            "nameHashes": Vec::from_iter(request.name_hashes.iter().map(ToString::to_string)),
+            "atTreeSize": request.at_tree_size,
+        }),
+        Request::Certificate(_) => json!({ "kind": "certificate" }),
+        Request::Search(search, _) => json!({ "kind": "search", "search": search_json(search) }),
+        Request::Entry(id) => json!({ "kind": "entry", "entryId": id.to_string() }),
+        Request::Submit(entries) => {
+            json!({ "kind": "submit", "files": Vec::from_iter(entries.iter().map(draft)) })
+        }
     }
+}
 
-    fn result(&self) -> Value {
-        let found = self.latest.as_ref().map(|latest| Location {
-            entry_id: Hash::from_slice(&latest.state.entry_id).unwrap_or_default(),
-            leaf_index: latest.state.leaf_index,
-            position: kv::value_id(&latest.state).map(|id| id.position),
+fn report_json(writes: &[Write], report: &Report) -> String {
+    if let Some(refusal) = report.refusal(writes) {
+        let (class, reason, message) = describe(PutError::Refused {
+            reason: refusal.reason,
+            message: refusal.message,
         });
-        let location = self.recorded.or(found);
-        json!({
-            "version": self.decision.as_ref().map(|decision| decision.version),
-            "entry_id": location.map(|location| location.entry_id.to_string()),
-            "leaf_index": location.map(|location| location.leaf_index),
-            "position": location.and_then(|location| location.position),
-            "is_new": self.recorded.is_some(),
-            "is_replaced": false,
-            "is_erased": self.has(Outcome::Erased),
-        })
+        let error =
+            json!({ "class": class, "reason": reason, "message": message, "names": refusal.names });
+        return json!({ "error": error }).to_string();
     }
+    let drafts = Value::from_iter(report.drafts.iter().map(draft));
+    // One value after the other, because a tree of all would need ten times the memory.
+    let written = report.rows.iter().filter_map(|row| row.written.as_ref());
+    let written = Vec::from_iter(written.map(|written| written_json(written).to_string()));
+    format!(r#"{{"drafts":{drafts},"written":[{}]}}"#, written.join(","))
 }
 
-fn number(version: Option<&Version>) -> u64 {
-    version.map_or(0, |version| version.state.version)
+fn written_json(written: &Written) -> Value {
+    json!({
+        "version": written.version,
+        "entry_id": written.entry_id.to_string(),
+        "leaf_index": written.leaf_index,
+        "position": written.position,
+        "is_new": written.is_new,
+        "is_replaced": written.is_replaced,
+        "is_erased": written.is_erased,
+    })
+}
+
+/// Without an `error`, the cause is the first request that failed.
+fn stopped_json(stopped: Stopped) -> Value {
+    let mut shown = json!({ "context": stopped.context });
+    if stopped.is_outcome_unknown {
+        shown["entryIds"] = stopped.entry_ids.iter().map(ToString::to_string).collect();
+    }
+    if let StopCause::Error(error) = stopped.cause {
+        let (class, reason, message) = describe(error);
+        shown["error"] = json!({ "class": class, "reason": reason, "message": message });
+    }
+    shown
+}
+
+/// The class, the reason and the message of an error.
+fn describe(error: PutError) -> (&'static str, &'static str, String) {
+    match error {
+        PutError::Invalid(message) => ("Usage", "", message),
+        PutError::NotSigned(error) => ("Usage", "", error.message),
+        PutError::Undecided(message) => ("Unknown", "", message),
+        PutError::Refused { reason, message } => {
+            let advice = match reason {
+                LEDGER_CANNOT_ERASE => "; if that is intended, pass { allowUnerasable: true }",
+                "NAME_CONFUSABLE" => "; if that is intended, pass { allowConfusable: true }",
+                "APPROVAL_MISSING" => "; draftTransaction creates the draft",
+                _ => "",
+            };
+            ("Refused", reason, format!("{message} ({reason}){advice}"))
+        }
+    }
 }

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from os import PathLike
 from typing import final
 
-from .ledger import _Options, _Search
+from .ledger import _Options, _Put, _Search
 
 @final
 class Key:
@@ -19,8 +19,6 @@ class Key:
     @property
     def public_key(self) -> str:
         """The public key, 64 hex digits."""
-
-_Value = tuple[str, bytes, bool, int | None]
 
 @final
 class Listing:
@@ -68,10 +66,8 @@ class Session:
     def prove_entry(self, entry: str) -> tuple[bytes, str]: ...
     def prove_value(self, namespace: str, key: bytes) -> tuple[bytes, str]: ...
     def prove_applicant(self, lottery: str, serial: int) -> tuple[bytes, str]: ...
-    def put(
-        self, values: Sequence[_Value], is_atomic: bool, allowed: tuple[bool, bool], author: Key
-    ) -> list[tuple[int, str, int, bool, bool, bool, int | None]]: ...
-    def draft_transaction(self, values: Sequence[_Value], allowed: tuple[bool, bool], author: Key) -> bytes | None: ...
+    def put(self, request: _Put, author: Key) -> list[tuple[int, str, int, bool, bool, bool, int | None]]: ...
+    def draft_transaction(self, request: _Put, author: Key) -> bytes | None: ...
     def watch(self, search: _Search, cursor: str | None, closer: Closer) -> Watch: ...
     def prove_name(
         self, author: str, name: str, is_history: bool, own_key: Key | None, allow_revoked: bool

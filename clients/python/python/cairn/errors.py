@@ -6,6 +6,11 @@ class CairnError(Exception):
 
     #: The default for `cause`.
     _CAUSE = "FAILED"
+    #: Whether a write may have taken effect, or still may. Only `Unknown` can have this outcome. If false, the write has
+    #: failed for good.
+    is_outcome_unknown: bool = False
+    #: If the outcome is unknown, the ids of the entries that may be recorded.
+    entry_ids: tuple[str, ...] = ()
 
     def __init__(self, message: str, reason: str = "", cause: str = "", retryable: bool = False) -> None:
         super().__init__(message)
@@ -32,7 +37,11 @@ class NotFound(CairnError):
 
 
 class Unknown(CairnError):
-    """No node responded in time, so the outcome is unknown. Never treat this error as a "no": retry the call."""
+    """The nodes did not give the result in time. Never treat this error as a "no".
+
+    After a write, `is_outcome_unknown` says whether the write may have taken effect. Repeat such a write only with the same
+    idempotency key.
+    """
 
     _CAUSE = "NO_ANSWER"
 

@@ -133,6 +133,21 @@ class _Options:
 
 
 @dataclass(frozen=True)
+class _Put:
+    """The arguments of a put, a list or a transaction."""
+
+    values: list[tuple[str, bytes, bool, int | None]]
+    mode: Literal["single", "list", "transaction"]
+    idempotency_key: str | None
+    allow_confusable: bool
+    allow_unerasable: bool
+
+    def __post_init__(self) -> None:
+        if not isinstance(self.idempotency_key, (str, type(None))):
+            raise Usage("idempotency_key must be a text, or None")
+
+
+@dataclass(frozen=True)
 class _Search:
     """The arguments of a listing or a watch."""
 
@@ -260,6 +275,7 @@ class Ledger:
         *,
         public: bool,
         if_version: int | None = None,
+        idempotency_key: str | None = None,
         allow_confusable: bool = False,
         allow_unerasable: bool = False,
     ) -> Written:
@@ -269,28 +285,27 @@ class Ledger:
         approver, auditors and node operators can read the value, and the value can be erased. Names can be guessed, so keep
         personal data out of them.
 
-        For compare-and-swap, pass `if_version`: the version that the value replaces, or 0 for a new name.
+        For compare-and-swap, pass `if_version`: the version that the value replaces, or 0 for a new name. The call then
+        succeeds only if it writes the next version itself. Without `if_version`, nothing is recorded if the latest version
+        already has this value. Confirming that takes up to 3 s.
 
-        If the latest version already has this value, nothing is recorded. Without `if_version`, confirming that takes up to
-        3 s.
+        An `idempotency_key` identifies the request, and makes the call safe to repeat after `Unknown`, also from another
+        process. If an earlier call with this key has recorded the value, the repetition returns that version. Like a name,
+        the key can be guessed.
 
         Raises `Refused` with one of these reasons:
         - "VERSION_CONFLICT": `if_version` is not the latest version, or another writer took the next version first.
+        - "IDEMPOTENCY_KEY_USED": an earlier call has used the idempotency key for another request.
         - "VALUE_RESTRICTED": the value is public, the latest version is restricted, and there is no `if_version`.
         - "NAME_CONFUSABLE": the name is new, and looks like an existing name. `allow_confusable=True` creates it anyway.
         - "LEDGER_CANNOT_ERASE": the value is restricted, and the ledger has no granters. `allow_unerasable=True` writes it
           anyway.
         """
-        if_versions = {} if if_version is None else {name: if_version}
-        written = self.put_many(
-            {name: value},
-            key,
-            public=public,
-            if_versions=if_versions,
-            allow_confusable=allow_confusable,
-            allow_unerasable=allow_unerasable,
-        )
-        return written[name]
+        if not isinstance(public, bool):
+            raise Usage("public must be True or False")
+        values = _values([Write(name, value, if_version)], public)
+        (written,) = self._session.put(_Put(values, "single", idempotency_key, allow_confusable, allow_unerasable), key)
+        return Written(*written)
 
     def put_many(
         self,
@@ -299,13 +314,15 @@ class Ledger:
         *,
         public: bool,
         if_versions: Mapping[str, int] | None = None,
+        idempotency_key: str | None = None,
         allow_confusable: bool = False,
         allow_unerasable: bool = False,
     ) -> dict[str, Written]:
         """Like `put`, but for many names. The call is not atomic.
 
         If some names conflict, the other values are still recorded, and the error's `names` lists the names that were not
-        written.
+        written. A name that already has its value gets no new version, even if it is in `if_versions`. An outdated version
+        is a conflict, even if the value is equal.
         """
         if not isinstance(values, Mapping) or not all(isinstance(name, str) for name in values):
             raise Usage("the values must be a dictionary, and each name a text")
@@ -315,7 +332,7 @@ class Ledger:
         if expected.keys() - values.keys():
             raise Usage("if_versions has a name that is not among the values")
         puts = [(name, value_of(name, value), public, expected.get(name)) for name, value in values.items()]
-        results = self._session.put(puts, False, (allow_confusable, allow_unerasable), key)
+        results = self._session.put(_Put(puts, "list", idempotency_key, allow_confusable, allow_unerasable), key)
         return {name: Written(*written) for name, written in zip(values, results)}
 
     def transaction(
@@ -324,18 +341,20 @@ class Ledger:
         key: Key,
         *,
         public: bool | None = None,
+        idempotency_key: str | None = None,
         allow_confusable: bool = False,
         allow_unerasable: bool = False,
     ) -> dict[str, Written]:
         """Writes up to 1,000 names atomically, in one entry. Requires edition 10.
 
-        `public` applies to the writes that do not set `public` themselves. If this transaction is already recorded, nothing
-        is recorded again, so it is safe to retry after `Unknown`.
+        `public` applies to the writes that do not set `public` themselves. Pass an `idempotency_key` to make the
+        call safe to repeat after `Unknown`, as for `put`.
 
         Raises `Refused` for the same reasons as `put`. After "VERSION_CONFLICT", the error's `names` lists all conflicting
         names.
         """
-        results = self._session.put(_values(writes, public), True, (allow_confusable, allow_unerasable), key)
+        request = _Put(_values(writes, public), "transaction", idempotency_key, allow_confusable, allow_unerasable)
+        results = self._session.put(request, key)
         return {write.name: Written(*written) for write, written in zip(writes, results)}
 
     def draft_transaction(
@@ -344,15 +363,17 @@ class Ledger:
         key: Key,
         *,
         public: bool | None = None,
+        idempotency_key: str | None = None,
         allow_confusable: bool = False,
         allow_unerasable: bool = False,
     ) -> Entry | None:
         """Like `transaction`, but returns the signed entry without submitting it. Use this if the author has an approver.
 
-        The approver calls `approve`, and then anybody can `submit` the entry. Returns None if the register already has all
-        the values.
+        The approver calls `approve`, and then anybody can `submit` the entry. Returns None if the transaction needs no
+        entry.
         """
-        content = self._session.draft_transaction(_values(writes, public), (allow_confusable, allow_unerasable), key)
+        request = _Put(_values(writes, public), "transaction", idempotency_key, allow_confusable, allow_unerasable)
+        content = self._session.draft_transaction(request, key)
         return None if content is None else Entry(content)
 
     def get(self, author: str, name: str, *, own_key: Key | None = None, allow_revoked: bool = False) -> NamedValue:

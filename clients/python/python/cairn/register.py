@@ -26,9 +26,10 @@ class Written:
     version: int
     entry_id: str
     leaf_index: int
-    #: Whether this call recorded the version. False if another call had already written the same value.
+    #: Whether this call recorded the version. False if the name already had the value, or if an earlier call with the same
+    #: idempotency key recorded the version.
     is_new: bool
-    #: Always false, because a put whose version has been replaced fails with "VERSION_CONFLICT".
+    #: Whether a later version had already replaced this version. Only a repetition with an idempotency key reports that.
     is_replaced: bool = False
     #: Whether the version is erased, in which case the call wrote nothing. Pass `if_version` to write the value again.
     is_erased: bool = False

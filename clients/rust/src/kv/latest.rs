@@ -64,32 +64,6 @@ pub async fn latest(
     Ok((versions, as_of_ms))
 }
 
-/// Like [`batch`] for name hashes, each with the version that the caller knows of. If a node lacks such a
-/// version, or its certificate is from before `since_ms`, the other nodes are asked, too.
-pub(super) async fn of_names(
-    session: &Session,
-    names: &[(Hash, u64)],
-    own_key: Option<&dyn Signer>,
-    since_ms: u64,
-) -> Result<Batch, Failure> {
-    let hashes = Vec::from_iter(names.iter().map(|(name_hash, _)| *name_hash));
-    let is_preferred = |batch: &Batch| {
-        let mut pairs = names.iter().zip(&batch.versions);
-        batch.checkpoint.latest_as_of_ms() >= since_ms
-            && pairs.all(|((_, known), latest)| *known <= number(latest.as_ref()))
-    };
-    let reading = Reading {
-        own_key,
-        at_tree_size: None,
-    };
-    batch(session, &hashes, reading, is_preferred).await
-}
-
-/// The number of a version, or 0 for none.
-pub(super) fn number(version: Option<&Version>) -> u64 {
-    version.map_or(0, |version| version.state.version)
-}
-
 /// The newest checkpoint. Unless the session reads locally, the checkpoint covers every write that is certified now,
 /// and so do all later reads of the session.
 pub(super) async fn checkpoint(session: &Session) -> Result<CertifiedCheckpoint, Failure> {

@@ -20,7 +20,7 @@ use cairn_proto::v1;
 use prost::Message;
 
 use super::latest::Reading;
-use super::{id_of, latest, refusals};
+use super::{find_member, id_of, latest, refusals};
 use crate::cause_key::NODE_BEHIND;
 use crate::entries;
 use crate::failure::Failure;
@@ -54,6 +54,7 @@ pub async fn list(
     options: ListOptions<'_>,
     progress: &dyn Progress,
 ) -> Result<Listing, Failure> {
+    find_member(session).await?;
     let checkpoint = latest::checkpoint(session).await?;
     let session = &session.local();
     let id = id_of(session, author).await?.to_bytes();

@@ -31,12 +31,12 @@ pub use cairn_ledger::apps::kv::decide::{Basis, Decision, Outcome, Write};
 pub use cairn_ledger::verify::facts::watch::{Change, ChangedVersion, Event};
 pub use cairn_ledger::verify::facts::{Listed, Listing, RestsOn};
 pub use cairn_ledger::verify::{Content, VerifiedName, Version};
+pub use cairn_writes::{Goal, Mode, Options as CallOptions, Report, Row, Written};
 pub use latest::latest;
 pub use link::link;
 pub use list::{ListOptions, list};
-pub use put::{Call, Row};
-pub use put::{PutOptions, Written, draft_transaction, put, put_all, transaction};
-pub use refusals::check_rows;
+pub use put::{Call, PutOptions, draft_transaction, put, put_all, put_with, transaction};
+pub use refusals::{check_report, over_quota};
 pub use watch::{Watch, WatchOptions, watch};
 
 use crate::cause_key::{OLD_ANSWER, WRONG_ANSWER};
@@ -110,6 +110,13 @@ pub async fn read(
     }
     refusals::check_author(proven.name.author_revoked, options.allow_revoked)?;
     Ok(proven)
+}
+
+/// Finds a member's node for a job whose first requests a replica would serve. Fails at once if there are only replicas.
+async fn find_member(session: &Session) -> Result<(), Failure> {
+    session
+        .retry_at_member("reading the register", |_| async { Ok(()) })
+        .await
 }
 
 /// The id of the author that has or had this key. An id is its author's first key.

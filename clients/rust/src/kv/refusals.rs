@@ -1,13 +1,19 @@
-//! The failures with which a client refuses to put or to read values. `cairn-ledger` decides and words them.
+//! The failures with which a client refuses to put or to read values. `cairn-ledger` and `cairn-writes` decide and
+//! word them.
 
 use cairn_ledger::apps::kv;
 use cairn_ledger::apps::kv::decide::{Outcome, Write};
-use cairn_ledger::chain::Chain;
+use cairn_ledger::runtime::allowance::{self, HOUR_MS, MAX_RECORDED};
+use cairn_proto::v1::{self, RejectReason};
+use cairn_writes::{PutError, Report};
 
-use super::Row;
 use crate::cause::{Cause, Intent};
+use crate::cause_key::UNDECIDED;
 use crate::failure::Failure;
+use crate::session::Session;
 use crate::submit::reject_reason;
+use crate::system;
+use crate::text::timestamp;
 
 /// Creating a name that looks like an existing one.
 const CONFUSABLE: Intent = Intent {
@@ -27,39 +33,25 @@ const UNERASABLE: Intent = Intent {
     option: "allow-unerasable",
 };
 
-/// Fails if a row was refused. `rows` are the outcomes of `writes`.
-pub fn check_rows(writes: &[Write], rows: &[Row]) -> Result<(), Failure> {
-    Outcome::REFUSED
-        .into_iter()
-        .try_for_each(|outcome| check_outcome(writes, rows, outcome))
-}
-
-fn check_outcome(writes: &[Write], rows: &[Row], outcome: Outcome) -> Result<(), Failure> {
-    let found = writes
-        .iter()
-        .zip(rows)
-        .filter(|(_, row)| row.decision.outcome == outcome);
-    let remarks = Vec::from_iter(
-        found
-            .clone()
-            .filter_map(|(_, row)| row.decision.remark.clone()),
-    );
-    let Some(key) = outcome.refusal().filter(|_| !remarks.is_empty()) else {
+/// Fails if a value was refused. `report` has the outcomes of `writes`.
+pub fn check_report(writes: &[Write], report: &Report) -> Result<(), Failure> {
+    let Some(refusal) = report.refusal(writes) else {
         return Ok(());
     };
-    let are_others_held_back = rows.iter().any(Row::is_due);
-    let failure = if outcome == Outcome::Conflicting && are_others_held_back {
-        refused(key, Outcome::transaction_failure(&remarks))
-    } else {
-        refused(key, outcome.failure(&remarks, rows.len()))
-    };
-    Err(match outcome {
+    let failure = refused(refusal.reason, refusal.message);
+    Err(match refusal.outcome {
         Outcome::Confusable => failure.because(Cause::NeedsIntent(CONFUSABLE)),
-        Outcome::Conflicting => failure.because(Cause::Conflict(
-            found.map(|(write, _)| write.put.name.clone()).collect(),
-        )),
+        Outcome::Conflicting => failure.because(Cause::Conflict(refusal.names)),
         _ => failure,
     })
+}
+
+/// The failure with which a plan would end, if it needs more than is left of the author's quota for this hour.
+pub async fn over_quota(session: &Session, plan: &Report) -> Result<Option<Failure>, Failure> {
+    let session = session.at_any_age();
+    let used = session.map_message(allowance::NAMESPACE, &plan.author.0);
+    let hour = system::now_ms() / HOUR_MS;
+    Ok(quota_failure(plan.quota_bytes, used.await?, hour))
 }
 
 impl Failure {
@@ -80,13 +72,61 @@ pub(super) fn check_author(is_revoked: bool, allow_revoked: bool) -> Result<(), 
     })
 }
 
-/// Fails if the ledger can never erase a restricted value.
-pub(super) fn check_erasable(chain: &Chain) -> Result<(), Failure> {
-    kv::check_erasable(&chain.genesis).map_err(|message| {
-        refused(UNERASABLE.key, message.to_owned()).because(Cause::NeedsIntent(UNERASABLE))
-    })
+pub(super) fn put_failure(error: PutError) -> Failure {
+    match error {
+        PutError::Invalid(message) => Failure::usage(message),
+        PutError::Refused { reason, message } if reason == UNERASABLE.key => {
+            refused(reason, message).because(Cause::NeedsIntent(UNERASABLE))
+        }
+        PutError::Refused { reason, message } => refused(reason, message),
+        PutError::NotSigned(error) => error.into(),
+        PutError::Undecided(message) => Failure::unknown(message).with_named_key(UNDECIDED),
+    }
 }
 
-pub(super) fn refused(key: &str, message: String) -> Failure {
+fn refused(key: &str, message: String) -> Failure {
     Failure::refused(key, message).with_key(key)
+}
+
+/// The failure of values that count `needed` bytes in this `hour`, if the author has `used` too much for that.
+fn quota_failure(needed: u64, used: Option<v1::AuthorHour>, hour: u64) -> Option<Failure> {
+    let used = used
+        .filter(|used| used.hour == hour)
+        .map_or(0, |used| used.recorded);
+    let left = MAX_RECORDED.saturating_sub(used);
+    if needed <= left {
+        return None;
+    }
+    let message = format!(
+        "the values need about {} MiB of the author's quota, which is {} MiB an hour, and {} MiB are left until {}. \
+         The real run would stop when the quota is spent, and has to be repeated in each hour until all values are put",
+        needed.div_ceil(1 << 20),
+        MAX_RECORDED >> 20,
+        left >> 20,
+        timestamp((hour + 1) * HOUR_MS),
+    );
+    Some(refused(
+        reject_reason(RejectReason::AllowanceSpent),
+        message,
+    ))
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn values_have_to_fit_into_what_is_left_of_this_hours_quota() {
+        let used = v1::AuthorHour {
+            hour: 7,
+            recorded: MAX_RECORDED - 1_000,
+            rejected: 0,
+        };
+        assert!(quota_failure(1_000, Some(used), 7).is_none());
+        let failure = quota_failure(1_001, Some(used), 7).unwrap();
+        assert_eq!(failure.refused_for(), Some("ALLOWANCE_SPENT"));
+        assert!(quota_failure(MAX_RECORDED, Some(used), 8).is_none());
+        assert!(quota_failure(MAX_RECORDED + 1, None, 8).is_some());
+    }
 }

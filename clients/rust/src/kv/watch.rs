@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::Duration;
 
 use bytes::Bytes;
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
@@ -15,17 +14,16 @@ use cairn_proto::v1;
 use futures::future::try_join_all;
 use tokio::time::{Instant, sleep_until};
 
-use super::{id_of, own, refusals};
+use super::{find_member, id_of, own, refusals};
 use crate::cause_key::{HISTORY_CHANGED, NODE_BEHIND, WRONG_ANSWER};
 use crate::close::Closer;
 use crate::entries;
 use crate::failure::{Failure, FailureKind};
 use crate::index::{self, IndexPolicy, IndexSearch, RequiredAnswers};
 use crate::nodes::Backoff;
+use crate::session::watches::POLL_INTERVAL;
 use crate::session::{MinTreeSize, Session, ledger_client};
 
-/// The least time between two rounds. Members certify no more often under load.
-const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// The proofs of the map that are requested at once.
 const CONCURRENT_PROOFS: usize = 16;
 
@@ -58,6 +56,8 @@ pub struct Watch {
     follower: Follower,
     /// The numbers of institutions that this round may still get responses from. After the last, it reads the log.
     indexes: &'static [RequiredAnswers],
+    /// When the last round began, or else when the watch was created.
+    last_round_at: Instant,
     next_round_at: Instant,
     /// Whether a revocation was delivered, which a later change of the key may have ended.
     may_be_revoked: bool,
@@ -71,6 +71,7 @@ pub async fn watch(
     options: WatchOptions,
 ) -> Result<Watch, Failure> {
     let session = &session.local();
+    find_member(session).await?;
     let author = id_of(session, author).await?;
     let record = author_record(session, &author, options.allow_revoked).await?;
     let follower = Follower::new(
@@ -87,6 +88,7 @@ pub async fn watch(
         follower: follower.map_err(failure)?,
         options,
         indexes: &[],
+        last_round_at: Instant::now(),
         next_round_at: Instant::now(),
         may_be_revoked: false,
         closer: Closer::default(),
@@ -151,17 +153,22 @@ impl Watch {
     }
 
     async fn step(&mut self) -> Result<Option<Change>, Stopped> {
+        let session = self.session.clone();
         match self.follower.step()? {
             Step::Change(change) => return Ok(Some(change)),
-            Step::Checkpoint => self.begin_round().await?,
-            Step::Search(requests) => self.search(requests).await?,
+            Step::Checkpoint => {
+                sleep_until(self.next_round_at).await;
+                session.in_turn(self.begin_round()).await?;
+            }
+            Step::Search(requests) => session.in_turn(self.search(requests)).await?,
             Step::Entries(leaves) => {
-                let (verified, entries) = index::proven(&self.session, &leaves, true).await?;
+                let fetch = index::proven(&session, &leaves, true);
+                let (verified, entries) = session.in_turn(fetch).await?;
                 self.follower.add_entries(verified, entries)?;
             }
-            Step::Map(keys) => self.prove(&keys).await?,
+            Step::Map(keys) => session.in_turn(self.prove(&keys)).await?,
             Step::OwnValues(locations) => {
-                let values = self.own_values(&locations).await?;
+                let values = session.in_turn(self.own_values(&locations)).await?;
                 self.follower.add_own_values(&values)?;
             }
         }
@@ -169,8 +176,8 @@ impl Watch {
     }
 
     async fn begin_round(&mut self) -> Result<(), Stopped> {
-        sleep_until(self.next_round_at).await;
-        let checkpoint = self.session.checkpoint_without_going_back().await?;
+        let checkpoint = self.session.polled_checkpoint(self.last_round_at).await?;
+        self.last_round_at = Instant::now();
         let path = self.consistency_path(&checkpoint).await?;
         self.indexes = self.policy().best_first(&self.session, &checkpoint);
         self.follower.begin_round(checkpoint, &path)?;

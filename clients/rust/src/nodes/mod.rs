@@ -196,7 +196,7 @@ impl Nodes {
     }
 
     /// Whether every node is known to be a replica.
-    pub(crate) fn are_all_replicas(&self) -> bool {
+    fn are_all_replicas(&self) -> bool {
         self.roles.iter().all(Role::is_replica)
     }
 

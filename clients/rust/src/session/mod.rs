@@ -3,7 +3,8 @@
 //! The caller pins the chain id, which never comes from a node. A session verifies certificates and proofs before it
 //! returns them. `nodes::selector` chooses the node, `epochs` fetches changes of members, `receipts` fetches proofs,
 //! and `submit` submits entries. `own_writes` makes reads cover the session's writes, `linearizable` makes them cover
-//! everybody's writes, and `dates` finds the receipt with the earliest date.
+//! everybody's writes, and `dates` finds the receipt with the earliest date. `watches` limits the
+//! load of many watches.
 
 mod dates;
 mod epochs;
@@ -12,6 +13,8 @@ mod opinions;
 pub mod outbox;
 mod own_writes;
 mod receipts;
+mod sent_entries;
+pub(crate) mod watches;
 
 use std::path::Path;
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
@@ -51,10 +54,12 @@ use crate::nodes::selector::{Dated, NodeSelector, Probe, UNCERTIFIED, with_sourc
 use crate::nodes::{Backoff, CallError, Channel, Link, Nodes, is_retryable};
 use crate::session::outbox::Outbox;
 use crate::session::own_writes::OwnWrites;
+use crate::session::watches::Watches;
 use crate::settings::Settings;
 use crate::system;
 
 pub use own_writes::MinTreeSize;
+pub use sent_entries::SentEntries;
 
 /// Maximum size of a page: 256 leaves of 65,535 bytes, each with its length.
 const MAX_PAGE: usize = 17 << 20;
@@ -88,6 +93,7 @@ pub struct Session {
     edition: Arc<AtomicU32>,
     is_local: bool,
     own_writes: Arc<Mutex<OwnWrites>>,
+    watches: Arc<Watches>,
     max_age: Option<Duration>,
     /// A certificate from this time or later is accepted at any age, because the caller asks about nothing later.
     period_end_ms: Option<u64>,
@@ -119,9 +125,10 @@ pub async fn connect(settings: &Settings) -> Result<Session, Failure> {
         edition: Arc::default(),
         is_local: settings.reads_locally(),
         own_writes: Arc::default(),
+        watches: Arc::default(),
         max_age: settings.max_age,
         period_end_ms: None,
-        outbox: None,
+        outbox: settings.outbox.clone(),
     })
 }
 

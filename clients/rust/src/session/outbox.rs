@@ -18,4 +18,7 @@ pub trait Outbox: Debug + Send + Sync + RefUnwindSafe {
 
     /// The nodes refuse the entry with this id, and have said why.
     fn refused(&self, id: &Hash);
+
+    /// No node has taken the entry with this id. A later attempt may succeed.
+    fn not_delivered(&self, _id: &Hash) {}
 }

@@ -210,14 +210,14 @@ impl Session {
                 if is_old(write.at_ms, session.checkpoint().await?.latest_as_of_ms()) {
                     self.own_writes().remove(&id);
                     let message = format!("a node reported entry {id} as committed, but no node proves it");
-                    return Err(Failure::unknown(message).with_key(WRONG_ANSWER).because(Cause::Undecided(id)));
+                    return Err(Failure::unknown(message).with_key(WRONG_ANSWER).undecided([id]));
                 }
                 if failure.kind() != FailureKind::NotFound {
                     return Err(failure);
                 }
                 if !backoff.pause().await {
                     let message = format!("this read has to cover entry {id}, which was not certified before the timeout");
-                    return Err(Failure::unknown(message).with_key(NOT_CERTIFIED).because(Cause::Undecided(id)));
+                    return Err(Failure::unknown(message).with_key(NOT_CERTIFIED).undecided([id]));
                 }
             }
         }

@@ -9,8 +9,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cairn_ledger::encoding::canonical;
-use cairn_proto::submission::awaited;
+use cairn_proto::submission::{attached_status, awaited};
 use cairn_proto::v1::{self, EntryState, WaitFor};
+use cairn_writes::Attempts;
 use prost::Message as _;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout};
@@ -18,10 +19,11 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Status, Streaming};
 
 use crate::failure::Failure;
+use crate::nodes::members_only::MemberChannel;
 use crate::nodes::{Backoff, Link, read_message};
 use crate::session::outbox::Outbox;
 use crate::session::{Session, ledger_client};
-use crate::submit::one_entry::{SubmitResult, committed};
+use crate::submit::one_entry::{SubmitResult, committed, note_attempt};
 use crate::submit::{accepted, entry_id};
 
 /// Maximum number of submitted entries without an answer: enough to fill blocks, with limited
@@ -85,6 +87,7 @@ impl Session {
         queue.outbox.clone_from(&self.outbox);
         loop {
             let link = self.selector().nodes.link();
+            let sent_earlier = queue.sent;
             let mut answer = self.stream(link, &mut queue, progress).await;
             self.settle(link, &mut queue, progress).await;
             if let Some((_, claim)) = queue.claimed.first() {
@@ -94,11 +97,21 @@ impl Session {
             let Some(entry) = queue.waiting.pop_front() else {
                 return queue.not_kept.map_or(Ok(queue.answered), Err);
             };
+            // The error of a stream applies only to its first entry without a response.
+            let mut attempts = Attempts::default();
+            if queue.answered.len() < sent_earlier {
+                attempts.note_delivery();
+            } else if let Some(answer) = &answer
+                && queue.answered.len() < queue.sent
+            {
+                note_attempt(&mut attempts, answer);
+            }
             let answered = answer.map(|answer| (link, answer));
-            let status = self.decide_after(&entry, queue.wait, answered).await;
-            let status = status.and_then(|status| check(&status).map(|()| status));
-            let what = format!("entry number {}", queue.answered.len() + 1);
-            let status = status.map_err(|failure| failure.during(&what))?;
+            let status = self
+                .decide_after(&entry, queue.wait, answered, attempts)
+                .await
+                .and_then(|status| check(&status).map(|()| status))
+                .map_err(|failure| queue.stopped_by(failure))?;
             let is_last = (queue.is_last)(&status);
             queue.finish(status, progress);
             if is_last {
@@ -122,7 +135,12 @@ impl Session {
         if queue.waiting.is_empty() {
             return None;
         }
-        let mut answers = match self.open_stream(link, requests).await {
+        let member = match self.selector().nodes.member_channel(link).await {
+            Ok(member) => member,
+            Err(status) => return Some(Err(status)),
+        };
+        queue.note_sent();
+        let mut answers = match self.open_stream(member, requests).await {
             Ok(answers) => answers,
             Err(status) => return Some(Err(status)),
         };
@@ -132,7 +150,7 @@ impl Session {
             let claim = match read_message(&mut answers, limit).await {
                 Ok(Some(answer)) => answer.status.unwrap_or_default(),
                 Ok(None) => return Some(Err(Status::unavailable("the node closed the stream"))),
-                Err(status) => return Some(Err(status)),
+                Err(status) => return Some(attached_status(&status).ok_or(status)),
             };
             let Some(status) = committed(&id, &claim) else {
                 return Some(Ok(claim));
@@ -143,10 +161,12 @@ impl Session {
             if queue.wait != WaitFor::Certified {
                 self.record_write(link, &status);
                 queue.finish(status, progress);
+                queue.note_sent();
                 continue;
             }
             bytes += entry.encoded_len();
             queue.claimed.push((entry, claim));
+            queue.note_sent();
             if queue.claimed.len() == BATCH_ENTRIES || bytes >= BATCH_BYTES || Instant::now() >= due
             {
                 self.settle(link, queue, progress).await;
@@ -163,11 +183,11 @@ impl Session {
 
     async fn open_stream(
         &self,
-        link: Link,
+        member: MemberChannel,
         requests: mpsc::Receiver<v1::SubmitEntriesRequest>,
     ) -> Result<Streaming<v1::SubmitEntriesResponse>, Status> {
         let nodes = &self.selector().nodes;
-        let mut client = ledger_client(nodes.member_channel(link).await?.channel);
+        let mut client = ledger_client(member.channel);
         #[expect(clippy::disallowed_methods, reason = "the channel is a member's")]
         let call = client.submit_entries(ReceiverStream::new(requests));
         let backoff = Backoff::new(self.timeout());
@@ -182,8 +202,11 @@ impl Session {
         let backoff = Backoff::new(self.timeout());
         let is_certified = |status: &v1::EntryStatus| status.state() == EntryState::Certified;
         // This only waits for the certificate, which covers all earlier entries, too.
-        let wait = || self.send_entry(link, last, WaitFor::Certified, &backoff);
-        let are_covered = is_certified(claim) || wait().await.is_ok_and(|it| is_certified(&it));
+        let are_covered = is_certified(claim) || {
+            let attempts = &mut Attempts::default();
+            let waited = self.send_entry(link, last, WaitFor::Certified, &backoff, attempts);
+            waited.await.is_ok_and(|status| is_certified(&status))
+        };
         let prove = async {
             // Proofs are refused if one entry lacks its certificate. Each earlier entry would then wait again.
             let size = match are_covered {
@@ -219,6 +242,8 @@ struct Queue<I> {
     claimed: Vec<(v1::SignedEntry, v1::EntryStatus)>,
     /// Submitted entries without an answer.
     waiting: VecDeque<v1::SignedEntry>,
+    /// The number of entries that may have reached a node, including the answered ones.
+    sent: usize,
     entries: Fuse<I>,
     outbox: Option<Arc<dyn Outbox>>,
     /// Why the outbox has not kept an entry. No later one is sent.
@@ -234,6 +259,30 @@ impl<I> Queue<I> {
         }
         progress(self.answered.len(), &status);
         self.answered.push(status);
+    }
+
+    /// Notes that all entries which were taken so far are on a stream.
+    fn note_sent(&mut self) {
+        self.sent = self.answered.len() + self.claimed.len() + self.waiting.len();
+    }
+
+    /// The failure of the job, if its first entry without an outcome has ended with `failure`.
+    fn stopped_by(&self, failure: Failure) -> Failure {
+        let number = self.answered.len() + 1;
+        let failure = if number == 1 && self.waiting.is_empty() {
+            failure
+        } else {
+            failure.during(&format!("entry number {number}"))
+        };
+        let mut sent = Vec::from_iter(self.waiting.iter().map(entry_id));
+        let unsent = sent.split_off(self.sent.saturating_sub(number).min(sent.len()));
+        if let Some(outbox) = &self.outbox {
+            unsent.iter().for_each(|id| outbox.not_delivered(id));
+        }
+        if failure.is_outcome_unknown() || (failure.is_retryable() && !sent.is_empty()) {
+            return failure.undecided(sent);
+        }
+        failure
     }
 
     /// Has the entries without a proof submitted again.
@@ -253,6 +302,7 @@ impl<I: Iterator<Item = v1::SignedEntry>> Queue<I> {
             answered: Vec::new(),
             claimed: Vec::new(),
             waiting: VecDeque::new(),
+            sent: 0,
             entries: entries.fuse(),
             outbox: None,
             not_kept: None,

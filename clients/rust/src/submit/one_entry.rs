@@ -1,23 +1,27 @@
 //! Submits one entry until its outcome is proven.
 //!
 //! The same entry goes to one node after the other, which is safe because it is recorded only once. A refusal
-//! has no proof, so it counts when a second node gives the same one, or when no other node answers.
+//! has no proof, so it counts when a second node gives the same one, or when no other node answers. Even then, the
+//! outcome is unknown if an earlier attempt may have left the entry with a node.
 
 use std::collections::BTreeMap;
+use std::error::Error;
 use std::time::Duration;
 
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
+use cairn_proto::status::code_name;
 use cairn_proto::submission::{awaited, reported_status};
 use cairn_proto::v1::{self, EntryState, RejectReason, WaitFor};
+use cairn_writes::Attempts;
 use futures::FutureExt as _;
-use tonic::{Request, Status};
+use tonic::{ConnectError, Request, Status};
 use tonic_types::StatusExt as _;
 
-use crate::cause::Cause;
-use crate::cause_key::NOT_CERTIFIED;
+use crate::cause_key::{NOT_CERTIFIED, SESSION_CLOSED, UNDECIDED};
 use crate::failure::{Failure, FailureKind};
 use crate::nodes::members_only::is_from_replica;
+use crate::nodes::not_grpc::NotGrpc;
 use crate::nodes::{Backoff, Link, Nodes, is_retryable};
 use crate::session::{Session, ledger_client};
 use crate::submit::prove_outcome::Verdict;
@@ -57,44 +61,66 @@ impl Session {
         entry: &v1::SignedEntry,
         wait: WaitFor,
     ) -> Result<v1::EntryStatus, Failure> {
-        self.decide_after(entry, wait, None).await
+        self.decide_after(entry, wait, None, Attempts::default())
+            .await
     }
 
-    /// Like [`Session::decide`]. `answered` is what a node has answered already.
+    /// Like [`Session::decide`]. `answered` is what a node has answered already, and `attempts` are those so far.
     pub(crate) async fn decide_after(
         &self,
         entry: &v1::SignedEntry,
         wait: WaitFor,
         answered: Option<(Link, SubmitResult)>,
+        mut attempts: Attempts,
     ) -> Result<v1::EntryStatus, Failure> {
         check_size(&self.chain, entry)?;
         if let Some(outbox) = &self.outbox {
             outbox.keep(entry)?;
         }
+        let id = entry_id(entry);
         let decided = self
-            .send_until_decided(entry, awaited(wait), answered)
+            .send_until_decided(entry, awaited(wait), answered, &mut attempts)
             .await;
         let decided = match decided {
             Err(refusal) if refusal.cause_key() == reject_reason(RejectReason::SignerUnknown) => {
-                self.recorded_earlier(entry).boxed().await.ok_or(refusal)
+                let earlier = self.recorded_earlier(&id, &mut attempts).boxed().await;
+                earlier.ok_or(refusal)
             }
             decided => decided,
         };
-        match (&self.outbox, decided.as_ref().map_err(Failure::kind)) {
-            (Some(outbox), Ok(status)) => outbox.decided(status),
-            (Some(outbox), Err(FailureKind::Refused | FailureKind::QuorumNotMet)) => {
-                outbox.refused(&entry_id(entry));
+        let decided = decided.map_err(|failure| {
+            if attempts.may_be_recorded() {
+                unknown_outcome(failure, id)
+            } else {
+                failure
             }
-            _ => {}
+        });
+        if let Some(outbox) = &self.outbox {
+            match &decided {
+                Ok(status) => outbox.decided(status),
+                Err(failure) if failure.is_outcome_unknown() => {}
+                Err(failure) => match failure.kind() {
+                    FailureKind::Refused | FailureKind::QuorumNotMet => outbox.refused(&id),
+                    _ => outbox.not_delivered(&id),
+                },
+            }
         }
         decided
     }
 
-    /// The proven status of an entry that is on the ledger already. Nodes refuse such an entry once a key that signed
-    /// it has been replaced, perhaps by the entry itself.
-    async fn recorded_earlier(&self, entry: &v1::SignedEntry) -> Option<v1::EntryStatus> {
-        let status = self.entry_status(&entry_id(entry)).await.ok()?;
-        (status.state() == EntryState::Certified).then_some(status)
+    /// The proven status of an entry that is on the ledger already. Nodes of release 0.2.0 refuse such an entry once a
+    /// key that signed it has been replaced, perhaps by the entry itself.
+    async fn recorded_earlier(
+        &self,
+        id: &Hash,
+        attempts: &mut Attempts,
+    ) -> Option<v1::EntryStatus> {
+        match self.entry_status(id).await {
+            Ok(status) if status.state() == EntryState::Certified => return Some(status),
+            Ok(status) if status.state() != EntryState::Committed => {}
+            _ => attempts.note_delivery(),
+        }
+        None
     }
 
     async fn send_until_decided(
@@ -102,6 +128,7 @@ impl Session {
         entry: &v1::SignedEntry,
         wait: WaitFor,
         mut answered: Option<(Link, SubmitResult)>,
+        attempts: &mut Attempts,
     ) -> Result<v1::EntryStatus, Failure> {
         let (id, nodes) = (entry_id(entry), &self.selector().nodes);
         let what = format!("submitting entry {id}");
@@ -111,7 +138,8 @@ impl Session {
                 Some(answered) => answered,
                 None => {
                     let link = nodes.link();
-                    (link, self.send_entry(link, entry, wait, &backoff).await)
+                    let sent = self.send_entry(link, entry, wait, &backoff, attempts);
+                    (link, sent.await)
                 }
             };
             let node = nodes.number(link);
@@ -172,6 +200,7 @@ impl Session {
         entry: &v1::SignedEntry,
         wait: WaitFor,
         backoff: &Backoff,
+        attempts: &mut Attempts,
     ) -> SubmitResult {
         let nodes = &self.selector().nodes;
         let mut client = ledger_client(nodes.member_channel(link).await?.channel);
@@ -183,7 +212,9 @@ impl Session {
         #[expect(clippy::disallowed_methods, reason = "the channel is a member's")]
         let call = client.submit_entry(request);
         // A rejection in an error is a claim like any other, and counts only with its proof.
-        reported_status(nodes.attempt(backoff, call).await)
+        let result = reported_status(nodes.attempt(backoff, call).await);
+        note_attempt(attempts, &result);
+        result
     }
 
     /// Like [`Session::verdict`], but waits for the certificate of a rejection, which a node may report earlier.
@@ -235,10 +266,9 @@ impl Session {
         };
         let (link, claim) = match answers.into_values().min_by_key(weight) {
             Some((link, SubmitResponse::Open(claim))) => (link, claim),
-            Some((_, SubmitResponse::Unproven(failure))) => {
-                return failure.because(Cause::Undecided(*id));
+            Some((_, SubmitResponse::Unproven(failure) | SubmitResponse::Refused(failure))) => {
+                return failure;
             }
-            Some((_, SubmitResponse::Refused(failure))) => return failure,
             _ => return silence.unwrap_or_else(|| Failure::unknown("no node responds")),
         };
         let mut awaited = Vec::new();
@@ -250,6 +280,42 @@ impl Session {
         let node = self.selector().nodes.url(link);
         still_pending(node, id, &claim, &awaited)
     }
+}
+
+/// Notes the result of a call that had the entry in its request.
+pub(crate) fn note_attempt(attempts: &mut Attempts, result: &SubmitResult) {
+    let Err(status) = result else {
+        return attempts.note_delivery();
+    };
+    let mut sources = std::iter::successors(status.source(), |error| (*error).source());
+    if sources.any(|error| error.is::<ConnectError>()) {
+        return;
+    }
+    if NotGrpc::behind(status).is_some() {
+        return attempts.note_delivery();
+    }
+    let reason = status.get_details_error_info().map(|info| info.reason);
+    attempts.note_error(
+        code_name(status.code() as usize),
+        &reason.unwrap_or_default(),
+        status.get_details_retry_info().is_some(),
+    );
+}
+
+/// The failure for an entry that may be recorded, although its submission has ended with `failure`.
+fn unknown_outcome(failure: Failure, id: Hash) -> Failure {
+    if failure.kind() == FailureKind::Unknown {
+        return failure.undecided([id]);
+    }
+    // A caller must not take the reason of the refusal for the outcome.
+    let key = match failure.cause_key() {
+        SESSION_CLOSED => SESSION_CLOSED,
+        _ => UNDECIDED,
+    };
+    let message = format!("entry {id} was sent and may still be recorded, despite this: {failure}");
+    Failure::unknown(message)
+        .with_named_key(key)
+        .undecided([id])
 }
 
 /// The status of an entry that a node reports as accepted. Without a proof, it is never more than committed.
@@ -323,9 +389,9 @@ fn still_pending(node: &str, id: &Hash, claim: &v1::EntryStatus, awaited: &[Stri
             state_label(state)
         ),
     };
-    let mut failure = Failure::not_found(message);
-    if matches!(claim.state(), EntryState::Committed | EntryState::Rejected) {
-        failure = failure.with_key(NOT_CERTIFIED);
+    if is_in_block(claim) {
+        Failure::unknown(message).with_key(NOT_CERTIFIED)
+    } else {
+        Failure::unknown(message).with_named_key(UNDECIDED)
     }
-    failure.because(Cause::Undecided(*id))
 }

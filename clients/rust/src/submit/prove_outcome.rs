@@ -11,8 +11,7 @@ use cairn_proto::v1::{self, EntryState};
 use futures::FutureExt as _;
 use tonic::Status;
 
-use crate::cause::Cause;
-use crate::cause_key::WRONG_ANSWER;
+use crate::cause_key::{SESSION_CLOSED, WRONG_ANSWER};
 use crate::failure::{Failure, FailureKind};
 use crate::ids::EntryKey;
 use crate::nodes::Link;
@@ -98,9 +97,8 @@ impl Session {
         };
         match proven {
             Ok(Some(status)) => return Ok(Verdict::Proven(status)),
-            Err(failure) if failure.kind() == FailureKind::Unknown => {
-                return Err(failure.because(Cause::Undecided(*id)));
-            }
+            Err(failure) if failure.kind() == FailureKind::Unknown => return Err(failure),
+            Err(failure) if failure.cause_key() == SESSION_CLOSED => return Err(failure),
             Ok(None) | Err(_) => {}
         }
         Ok(Verdict::Unproven(self.unproven_claim(link, id, claim)))

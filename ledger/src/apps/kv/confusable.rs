@@ -100,7 +100,6 @@ impl Search {
             let name = spelled_out(&self.names[*index]);
             let other = spelled_out(other);
             let decision = Decision {
-                latest_entry_id: None,
                 outcome: Outcome::Confusable,
                 version: 0,
                 is_final: true,

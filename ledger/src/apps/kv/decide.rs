@@ -1,8 +1,5 @@
 //! Decides what a write does, from the proven latest version of its name. All clients ask [`Write::decide`].
 
-use std::cmp::Ordering;
-use std::collections::BTreeSet;
-
 use bytes::Bytes;
 use cairn_proto::v1;
 
@@ -10,10 +7,12 @@ use super::{Put, Writer};
 use crate::data::transaction::MAX_WRITES;
 use crate::encoding::visible;
 use crate::entry::NotSigned;
-use crate::hash::{self, Hash};
+use crate::hash;
 
 /// The most rows that an error names.
 const MAX_NAMED: usize = 10;
+/// Two writers that increment a counter put equal values, and only one of them has counted.
+const IS_EQUAL: &str = "(the value is equal, but this call did not write it)";
 
 /// A value to put, and what its writer knew of the name.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -63,6 +62,8 @@ pub struct Seen<'a> {
     pub is_from_after_start: bool,
     /// Whether this call has submitted the value, and another entry had taken its version.
     pub has_lost: bool,
+    /// Whether the value is a single put or part of a transaction. Otherwise it is a row of a list.
+    pub is_atomic: bool,
 }
 
 /// What becomes of a value.
@@ -72,8 +73,12 @@ pub enum Outcome {
     New,
     /// It becomes the next version.
     Changed,
+    /// The latest version has it, but it becomes the next version anyway, so that the ledger checks the version.
+    Rewritten,
     /// The latest version has it.
     Unchanged,
+    /// An earlier call with the same idempotency key has recorded it.
+    Repeated,
     /// It is an unchanged row of a list, and somebody has put another value since, which stays.
     Superseded,
     /// The latest version is erased. It had this value, or the row of a list gives no sign of a change.
@@ -101,7 +106,9 @@ impl Outcome {
         match self {
             Outcome::New => "new",
             Outcome::Changed => "changed",
+            Outcome::Rewritten => "rewritten",
             Outcome::Unchanged => "unchanged",
+            Outcome::Repeated => "repeated",
             Outcome::Superseded => "superseded",
             Outcome::Erased => "erased",
             Outcome::Skipped => "skipped",
@@ -113,7 +120,7 @@ impl Outcome {
 
     /// Whether an entry is submitted.
     pub fn is_written(self) -> bool {
-        matches!(self, Outcome::New | Outcome::Changed)
+        matches!(self, Outcome::New | Outcome::Changed | Outcome::Rewritten)
     }
 
     /// Whether the value needs no entry, and does not make the call fail.
@@ -175,48 +182,20 @@ fn listed(remarks: &[String], most: usize) -> String {
     }
 }
 
-/// Whether the register has the result of this transaction already, so that the call succeeds without an entry.
+/// Whether the register has all values of a transaction already, so that the call succeeds without an entry.
 ///
-/// Every value must be there. If an expected version is out of date, the transaction itself must have been recorded
-/// before: one entry has written all the names that the transaction would have written.
-pub fn is_repetition<'a>(
+/// An equal value does not make up for an expected version that is out of date. Otherwise two sales that each reduce a
+/// stock from 5 to 4 would both succeed.
+pub fn needs_no_entry<'a>(
     writes: &[Write],
     decisions: impl IntoIterator<Item = &'a Decision>,
 ) -> bool {
-    let mut has_stale_version = false;
-    let mut entry_ids = BTreeSet::new();
-    for (write, decision) in writes.iter().zip(decisions) {
-        if !decision.outcome.is_passed_over() {
-            return false;
-        }
-        if !matches!(decision.outcome, Outcome::Unchanged | Outcome::Erased) {
-            continue;
-        }
-        let expected = write.expected_version();
-        let is_stale = expected.is_some_and(|expected| expected != decision.version);
-        has_stale_version |= is_stale;
-        if is_stale || (expected.is_none() && write.basis == Basis::Any) {
-            entry_ids.insert(decision.latest_entry_id);
-        }
-    }
-    !has_stale_version || entry_ids.len() == 1
-}
-
-/// Turns the decisions about single `writes` into those of one transaction.
-///
-/// By itself, a write whose value is there already succeeds, even if its expected version is out of date. In a
-/// transaction that holds only for [a repetition](is_repetition). Otherwise a second transfer of a licence would find
-/// the old licence "transferred" by the first, and create another new one.
-pub fn join<'a>(writes: &[Write], decisions: impl IntoIterator<Item = &'a mut Decision>) {
-    let decisions = Vec::from_iter(decisions);
-    if is_repetition(writes, decisions.iter().map(|decision| &**decision)) {
-        return;
-    }
-    for (write, decision) in writes.iter().zip(decisions) {
-        if matches!(decision.outcome, Outcome::Unchanged | Outcome::Erased) {
-            write.join(decision);
-        }
-    }
+    writes.iter().zip(decisions).all(|(write, decision)| {
+        let has_value = matches!(decision.outcome, Outcome::Unchanged | Outcome::Erased);
+        let expected = write.expected_version().unwrap_or(decision.version);
+        let is_outdated = has_value && expected != decision.version;
+        decision.outcome.is_passed_over() && !is_outdated
+    })
 }
 
 /// The answer of [`Write::decide`].
@@ -230,8 +209,6 @@ pub struct Decision {
     pub is_final: bool,
     /// Why the value is not put.
     pub remark: Option<String>,
-    /// The entry of the latest version, if the value was compared with one.
-    pub latest_entry_id: Option<Hash>,
 }
 
 impl From<Put> for Write {
@@ -260,7 +237,7 @@ impl Write {
             _ => None,
         };
         let outcome = match &seen.latest {
-            Some(latest) => self.after(writer, latest, earlier.is_some())?,
+            Some(latest) => self.after(writer, latest, earlier.is_some(), seen.is_atomic)?,
             None if self.expected_version().unwrap_or(0) == 0 => Outcome::New,
             None => Outcome::Conflicting,
         };
@@ -272,21 +249,24 @@ impl Write {
             outcome
         };
         let version = match outcome {
-            Outcome::New | Outcome::Changed => number + 1,
+            Outcome::New | Outcome::Changed | Outcome::Rewritten => number + 1,
             Outcome::Unchanged | Outcome::Erased => number,
             Outcome::Superseded => earlier.unwrap_or(0),
             _ => 0,
+        };
+        let is_equal = match &seen.latest {
+            Some(latest) if outcome == Outcome::Conflicting => {
+                self.is_value_of(writer, latest)? == Some(true)
+            }
+            _ => false,
         };
         // An old proof may show a value that has been replaced, and the write would then be dropped.
         let is_dropped = outcome.is_passed_over();
         Ok(Decision {
             outcome,
             version,
-            is_final: !is_dropped || self.put.if_version.is_some() || seen.is_from_after_start,
-            remark: self.remark(outcome, seen.latest, earlier),
-            latest_entry_id: seen
-                .latest
-                .and_then(|latest| Hash::from_slice(&latest.state.entry_id)),
+            is_final: !is_dropped || seen.is_from_after_start,
+            remark: self.remark(outcome, seen.latest, earlier, is_equal),
         })
     }
 
@@ -302,16 +282,28 @@ impl Write {
             version: latest.saturating_add(1),
             is_final: true,
             remark: None,
-            latest_entry_id: None,
         })
     }
 
-    /// Changes the decision about a value that the latest version has, in a transaction that writes other values.
-    fn join(&self, decision: &mut Decision) {
+    /// Whether the version has this value. `None`: the version is restricted, and another key has signed it.
+    pub fn is_value_of(
+        &self,
+        writer: &Writer<'_>,
+        version: &Latest<'_>,
+    ) -> Result<Option<bool>, NotSigned> {
+        writer.is_value_of(version, &self.put.name, &self.put.value)
+    }
+
+    /// Changes the decision about a value that the latest version has, in a transaction that
+    /// [needs an entry](needs_no_entry).
+    pub fn join(&self, decision: &mut Decision) {
+        if !matches!(decision.outcome, Outcome::Unchanged | Outcome::Erased) {
+            return;
+        }
         let latest = decision.version;
         let remark = match (self.expected_version(), &self.basis) {
             (Some(expected), _) if expected == latest => return,
-            (Some(expected), _) => format!("is at version {latest}, not at {expected}"),
+            (Some(expected), _) => format!("is at version {latest}, not at {expected} {IS_EQUAL}"),
             (None, Basis::Unstated) => return,
             (None, _) if self.is_as_in_previous_list() => return,
             (None, _) if decision.outcome == Outcome::Erased => {
@@ -320,11 +312,10 @@ impl Write {
             // Written again, so that the transaction fails if the name changes meanwhile.
             (None, Basis::Any) => {
                 *decision = Decision {
-                    outcome: Outcome::Changed,
+                    outcome: Outcome::Rewritten,
                     version: latest + 1,
                     is_final: true,
                     remark: None,
-                    latest_entry_id: decision.latest_entry_id,
                 };
                 return;
             }
@@ -347,7 +338,6 @@ impl Write {
             version: 0,
             is_final: true,
             remark: Some(format!("\"{}\" {remark}", visible::escape(&self.put.name))),
-            latest_entry_id: None,
         }
     }
 
@@ -370,19 +360,20 @@ impl Write {
         writer: &Writer<'_>,
         latest: &Latest<'_>,
         was_put: bool,
+        is_atomic: bool,
     ) -> Result<Outcome, NotSigned> {
         let put = &self.put;
-        let is_same = writer.is_value_of(latest, &put.name, &put.value)?;
+        let is_same = self.is_value_of(writer, latest)?;
         let is_there = is_same == Some(true) && latest.is_public == put.is_public;
-        if let Some(before) = put.if_version {
-            return Ok(match latest.state.version.cmp(&before) {
-                Ordering::Equal => Outcome::Changed,
-                Ordering::Greater if is_there && latest.is_erased => Outcome::Erased,
-                Ordering::Greater if is_there => Outcome::Unchanged,
-                Ordering::Greater if was_put && self.is_as_in_previous_list() => {
-                    Outcome::Superseded
-                }
-                _ => Outcome::Conflicting,
+        if let Some(expected) = put.if_version {
+            return Ok(if latest.state.version != expected {
+                Outcome::Conflicting
+            } else if !is_there || latest.is_erased {
+                Outcome::Changed
+            } else if is_atomic {
+                Outcome::Rewritten
+            } else {
+                Outcome::Unchanged
             });
         }
         let outcome = if is_there && latest.is_erased {
@@ -449,6 +440,7 @@ impl Write {
         outcome: Outcome,
         latest: Option<Latest<'_>>,
         earlier: Option<u64>,
+        is_equal: bool,
     ) -> Option<String> {
         let number = latest.map_or(0, |latest| latest.state.version);
         let is_erased = latest.is_some_and(|latest| latest.is_erased);
@@ -464,6 +456,9 @@ impl Write {
                 "is as in the previous list; version {number} is restricted, and an earlier key signed it"
             ),
             (Outcome::Restricted, _) => format!("is restricted in version {number}"),
+            (Outcome::Conflicting, Some(expected)) if is_equal => {
+                format!("is at version {number}, not at {expected} {IS_EQUAL}")
+            }
             (Outcome::Conflicting, Some(expected)) => match earlier {
                 Some(earlier) => format!(
                     "is at version {number}, not at {expected} (version {earlier} had the same value, and has been \

@@ -60,6 +60,8 @@ const CONDITIONS: &[(&str, &str, Condition)] = &[
     // `audit follow`. The watch would stop, and a stored cursor would skip or repeat changes.
     ("kv watch", "once", Never),
     ("kv watch", "cursor", Never),
+    // None. An idempotency key identifies one request.
+    ("kv put", "idempotency-key", Never),
     // None. The previous list is another one each time.
     ("kv put", "previous", Never),
     ("kv put", "previous-sheet", Never),

@@ -81,6 +81,7 @@ fn a_writer_recognises_its_withheld_value_in_both_kinds() {
             earlier: None,
             is_from_after_start: true,
             has_lost: false,
+            is_atomic: false,
         };
         let outcomes = ["valid", "void"].map(|text| {
             let write = Write::from(restricted_row(name, 1, text).put);

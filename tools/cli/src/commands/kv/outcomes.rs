@@ -1,7 +1,7 @@
 //! Shows what `cairn kv put` has done with each value, or would do.
 
 use bytes::Bytes;
-use cairn_client::kv::{self, Basis, Content, Listing, Outcome, Row, Write};
+use cairn_client::kv::{self, Basis, Content, Listing, Outcome, Report, Row, Write};
 use cairn_client::submit::reject_reason;
 use cairn_ledger::encoding::visible;
 use cairn_ledger::hash::Hash;
@@ -16,10 +16,12 @@ use crate::output::{self, count, line, many};
 use crate::versions;
 
 /// Each outcome, and how many of its rows a table names. A few new ones show whether the columns are right.
-const OUTCOMES: [(Outcome, usize); 9] = [
+const OUTCOMES: [(Outcome, usize); 11] = [
     (Outcome::New, 5),
     (Outcome::Changed, MAX_NAMED),
+    (Outcome::Rewritten, MAX_NAMED),
     (Outcome::Unchanged, 0),
+    (Outcome::Repeated, 0),
     (Outcome::Superseded, MAX_NAMED),
     (Outcome::Erased, MAX_NAMED),
     (Outcome::Skipped, MAX_NAMED),
@@ -74,9 +76,7 @@ impl Gone {
 /// What one command has done, or would do.
 pub struct Run {
     /// The outcome of each value in the list.
-    pub rows: Vec<Row>,
-    /// Whether a row has kept all others from being submitted.
-    pub is_stopped: bool,
+    pub report: Report,
     /// The drafts that were sent instead, because the author has an approver.
     pub sent: Option<Sent>,
     /// In a dry run: how the real run would fail, because the author's quota does not suffice.
@@ -119,7 +119,7 @@ impl<'a> Outcomes<'a> {
         Outcomes {
             list,
             run,
-            rows: &run.rows,
+            rows: &run.report.rows,
             gone,
             is_dry_run,
         }
@@ -140,6 +140,7 @@ impl<'a> Outcomes<'a> {
         // `unchanged` counts every row that needed no entry.
         let passed_over = [
             Outcome::Unchanged,
+            Outcome::Repeated,
             Outcome::Superseded,
             Outcome::Erased,
             Outcome::Skipped,
@@ -180,7 +181,10 @@ impl<'a> Outcomes<'a> {
         };
         let (outcome, remark) = match row.decision.outcome {
             Outcome::Erased => ("not recorded", ", which is erased"),
-            Outcome::Unchanged => ("recorded before", ""),
+            Outcome::Repeated if written.is_replaced => {
+                ("recorded before", ", which has been replaced since")
+            }
+            Outcome::Unchanged | Outcome::Repeated => ("recorded before", ""),
             _ => ("recorded", ""),
         };
         let mut lines = vec![line(outcome, &write.put.name)];
@@ -201,13 +205,13 @@ impl<'a> Outcomes<'a> {
             let reason = reject_reason(RejectReason::ApprovalMissing);
             return Err(Failure::quorum_not_met(message).with_key(reason));
         }
-        let Err(failure) = kv::check_rows(&self.list.writes, self.rows) else {
+        let Err(failure) = kv::check_report(&self.list.writes, &self.run.report) else {
             return Ok(());
         };
         let key = failure.cause_key().to_owned();
         let failure = if !self.is_dry_run {
             failure
-        } else if self.run.is_stopped {
+        } else if self.run.report.is_stopped {
             failure.during("the real run would fail in the same way")
         } else {
             // The real run's message would say that the other values are recorded.
@@ -227,7 +231,7 @@ impl<'a> Outcomes<'a> {
 
     /// Whether nothing was submitted, whatever the outcomes are.
     fn is_plan(&self) -> bool {
-        self.is_dry_run || self.run.is_stopped || self.run.sent.is_some()
+        self.is_dry_run || self.run.report.is_stopped || self.run.sent.is_some()
     }
 
     fn recorded(&self) -> u64 {
@@ -247,8 +251,8 @@ impl<'a> Outcomes<'a> {
             "leaf_index": written.map(|written| written.leaf_index),
             "position": written.and_then(|written| written.position),
             "is_new": written.is_some_and(|written| written.is_new),
-            "is_replaced": outcome == Outcome::Superseded,
-            "is_erased": outcome == Outcome::Erased,
+            "is_replaced": outcome == Outcome::Superseded || written.is_some_and(|written| written.is_replaced),
+            "is_erased": written.is_some_and(|written| written.is_erased),
         });
         if self.is_dry_run {
             let old = old_content(write, row);
@@ -286,7 +290,10 @@ impl<'a> Outcomes<'a> {
         }];
         for (outcome, most) in OUTCOMES {
             let total = self.with(outcome).count();
-            let is_usual = outcome.is_written() || outcome == Outcome::Unchanged;
+            let is_usual = matches!(
+                outcome,
+                Outcome::New | Outcome::Changed | Outcome::Unchanged
+            );
             let is_counted_only = outcome == Outcome::New && !self.is_dry_run;
             let named = self
                 .with(outcome)
@@ -332,6 +339,7 @@ impl<'a> Outcomes<'a> {
         let new = &write.put.value;
         let values = match old_content(write, row) {
             None => shown(new),
+            Some(_) if matches!(row.decision.outcome, Outcome::Rewritten) => shown(new),
             Some(old) if !row.decision.outcome.is_written() => {
                 difference(&old, new, " in the register, ") + " in the list"
             }
@@ -345,7 +353,9 @@ impl<'a> Outcomes<'a> {
 fn old_content(write: &Write, row: &Row) -> Option<Content> {
     let content = row.latest.as_ref()?;
     Some(match (content, row.decision.outcome, &write.basis) {
-        (Content::Withheld, Outcome::Unchanged, _) => Content::Present(write.put.value.clone()),
+        (Content::Withheld, Outcome::Unchanged | Outcome::Rewritten, _) => {
+            Content::Present(write.put.value.clone())
+        }
         (Content::Withheld, Outcome::Changed, Basis::Previous(Some(value)))
             if write.put.if_version.is_none() =>
         {

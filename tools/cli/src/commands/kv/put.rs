@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use cairn_client::cause_key::OLD_ANSWER;
 use cairn_client::file::FileKind;
 use cairn_client::file::text_file::Flaw;
-use cairn_client::kv::{self, Call, ListOptions, Put, Row, Write};
+use cairn_client::kv::{self, Call, CallOptions, Goal, ListOptions, Mode, Put, Report, Row, Write};
 use cairn_client::session::{self, Session};
 use cairn_client::{authors, inbox, key_file};
 use cairn_ledger::entry::Signer;
@@ -57,10 +57,15 @@ pub struct Args {
     /// Restrict the value to you, your approver, auditors and node operators. A restricted value can be erased
     #[arg(long)]
     restricted: bool,
-    /// Compare-and-swap: write only if N is the latest version. Pass 0 for a name that must be new. If a later
-    /// version already has this value, the command succeeds without a write, so you can retry it
+    /// Compare-and-swap: write only if N is the latest version. Pass 0 for a name that must be new. The command
+    /// succeeds only if it writes the next version itself, even if the name already has this value
     #[arg(long, value_name = "N", conflicts_with = "from")]
     if_version: Option<u64>,
+    /// Any text that identifies this request, such as an order number. If you repeat the command with the same
+    /// text, it reports what the first command has recorded, and writes nothing twice. The text can be guessed,
+    /// so keep personal data out of it
+    #[arg(long, value_name = "TEXT")]
+    idempotency_key: Option<String>,
     /// Your author key file
     #[arg(long, value_name = "FILE")]
     key: PathBuf,
@@ -127,13 +132,18 @@ impl Args {
         if self.from.is_some() && !self.dry_run && !self.yes && output::is_interactive() {
             self.confirm(&list.writes)?;
         }
-        let session = session::connect(&global.settings()?).await?;
+        let connected = session::connect(&global.settings()?).await;
+        let session = match self.idempotency_key {
+            Some(_) => connected.map_err(Failure::in_repetition)?,
+            None => connected?,
+        };
         let bar = progress::bar(global, list.writes.len() as u64, "values");
         let decided = self.decide(&session, &list.writes, &key, &bar).await;
         bar.finish();
-        let (author, mut run) = decided.map_err(|failure| {
+        let mut run = decided.map_err(|failure| {
             let lacks_version = self.from.is_none() && self.if_version.is_none();
-            if lacks_version && failure.cause_key() == OLD_ANSWER {
+            let is_plain = lacks_version && self.idempotency_key.is_none();
+            if is_plain && failure.cause_key() == OLD_ANSWER {
                 let advice = "a put with --if-version needs no recent certificate";
                 return failure.map(|message| format!("{message}; {advice}"));
             }
@@ -143,7 +153,8 @@ impl Args {
             Some(previous) => Some(Gone::Previous(unlisted(previous.names, &list))),
             None if self.dry_run && self.from.is_some() => {
                 let own_key = self.read_own.then_some(&key as &dyn Signer);
-                Some(gone_from_register(global, &session, &author, own_key, &list).await)
+                let author = &run.report.author;
+                Some(gone_from_register(global, &session, author, own_key, &list).await)
             }
             None => None,
         };
@@ -156,7 +167,7 @@ impl Args {
             outcomes.print_single(global);
         }
         if !self.read_own {
-            advise_reading(&run.rows);
+            advise_reading(&run.report.rows);
         }
         outcomes.check()?;
         over_quota.map_or(Ok(()), Err)
@@ -186,40 +197,54 @@ impl Args {
         }
     }
 
-    /// The author's id, and what becomes of each value.
+    /// What becomes of each value.
     async fn decide(
         &self,
         session: &Session,
         writes: &[Write],
         key: &dyn Signer,
         bar: &Bar,
-    ) -> Result<(Hash, Run), Failure> {
-        let mut call = Call::begin(session, writes, key, bar).await?;
-        call.reads_own = self.read_own;
-        call.options.allow_confusable = self.allow_confusable;
-        call.options.allow_unerasable = self.allow_unerasable;
-        call.is_atomic = self.atomic;
-        let is_plan = self.dry_run || call.approver.is_some();
-        let rows = if is_plan {
-            call.plan().await?
+    ) -> Result<Run, Failure> {
+        let call = Call {
+            session,
+            key,
+            reads_own: self.read_own,
+            progress: bar,
+        };
+        let report = call.run(writes, self.options()).await?;
+        let over_quota = if self.dry_run && !report.is_stopped {
+            kv::over_quota(session, &report).await?
         } else {
-            call.run().await?
+            None
         };
-        let mut run = Run {
-            is_stopped: call.is_stopped(&rows),
-            rows,
-            sent: None,
-            over_quota: None,
+        Ok(Run {
+            sent: send_drafts(session, &report, key).await?,
+            report,
+            over_quota,
+        })
+    }
+
+    fn options(&self) -> CallOptions {
+        let mode = if self.from.is_none() {
+            Mode::Single
+        } else if self.atomic {
+            Mode::Transaction
+        } else {
+            Mode::List
         };
-        if run.is_stopped {
-            return Ok((call.author, run));
+        let goal = if self.dry_run {
+            Goal::Plan
+        } else {
+            Goal::RecordOrDraft
+        };
+        CallOptions {
+            mode,
+            goal,
+            idempotency_key: self.idempotency_key.clone(),
+            allow_confusable: self.allow_confusable,
+            allow_unerasable: self.allow_unerasable,
+            may_skip_read: false,
         }
-        if self.dry_run {
-            run.over_quota = call.over_quota(&run.rows).await?;
-        } else if let Some(approver) = call.approver {
-            run.sent = send_drafts(session, &call, &run.rows, &approver, key).await?;
-        }
-        Ok((call.author, run))
     }
 
     fn lists(&self, path: &Path) -> Result<(List, Option<Previous>), Failure> {
@@ -281,20 +306,17 @@ impl Args {
 /// Sends the transactions for the planned rows to the author's approver. `None`: no row needs a change.
 async fn send_drafts(
     session: &Session,
-    call: &Call<'_>,
-    rows: &[Row],
-    approver: &Hash,
+    report: &Report,
     key: &dyn Signer,
 ) -> Result<Option<Sent>, Failure> {
-    let drafts = call.drafts(rows)?;
-    if drafts.is_empty() {
+    let Some(approver) = report.approver.filter(|_| !report.drafts.is_empty()) else {
         return Ok(None);
-    }
+    };
     let approver_name = authors::name(session, &approver.0).await?;
     let credential = inbox::sign_in(session, key)?;
     Ok(Some(Sent {
         approver_name,
-        drafts: share_once(session, &credential, &drafts).await?,
+        drafts: share_once(session, &credential, &report.drafts).await?,
     }))
 }
 
@@ -343,6 +365,8 @@ async fn gone_from_register(
 ) -> Gone {
     let mut options = ListOptions::default();
     options.own_key = own_key;
+    // The output says what the listing rests on.
+    options.trust_one_index = true;
     let bar = progress::bar(global, 0, "entries");
     let listing = kv::list(session, author, options, &bar).await;
     bar.finish();

@@ -102,12 +102,19 @@ fn a_transfer_is_one_entry_that_needs_no_read_and_is_recorded_once() {
     assert_eq!(first[0].entry_id, first[1].entry_id);
     assert!(first.iter().all(|written| written.is_new));
 
-    // The repetition reads the versions from the ledger, so it also checks the positions that the first call reported.
-    let mut repeated = transaction(&live, &transfer("licence/102")).unwrap();
-    for written in &mut repeated {
+    // This reads the versions from the ledger, so it also checks the positions that the first call reported.
+    let unconditional = transfer("licence/102").map(|put| Put {
+        if_version: None,
+        ..put
+    });
+    let mut found = transaction(&live, &unconditional).unwrap();
+    for written in &mut found {
         assert!(!std::mem::replace(&mut written.is_new, true));
     }
-    assert_eq!(repeated, first);
+    assert_eq!(found, first);
+
+    let second = transaction(&live, &transfer("licence/102")).unwrap_err();
+    assert_eq!(second.conflicting_names(), ["licence/2", "licence/102"]);
     assert_eq!(
         versions(&live, HEALTH, ["licence/2", "licence/102"]),
         [2, 1]
@@ -120,7 +127,7 @@ fn a_repeated_transaction_stores_no_second_copy_of_a_restricted_value() {
     let mut puts = transfer("licence/102");
     puts[1].is_public = false;
     assert!(transaction(&live, &puts).unwrap()[1].is_new);
-    assert!(!transaction(&live, &puts).unwrap()[1].is_new);
+    transaction(&live, &puts).unwrap_err();
     assert_eq!(recorded_transactions(&live), [(2, true)]);
 }
 
@@ -177,7 +184,7 @@ fn a_licence_is_not_transferred_twice_although_it_has_the_wanted_value() {
 }
 
 #[test]
-fn values_that_different_entries_have_written_are_not_a_repeated_transfer() {
+fn equal_values_do_not_make_up_for_outdated_versions() {
     let live = with_licence();
     transaction(&live, &transfer("licence/102")).unwrap();
     transaction(&live, &[public_put("licence/103", "valid", Some(0))]).unwrap();
@@ -191,10 +198,11 @@ fn values_that_different_entries_have_written_are_not_a_repeated_transfer() {
             &format!("--from {} --atomic --public", live.write("again.csv", list)),
         )
     };
-    let (_, error) = printed(&live, &line("licence/103"), 1);
-    assert!(error.contains("VERSION_CONFLICT"), "{error}");
-    let (result, _) = printed(&live, &line("licence/102"), 0);
-    assert_eq!(result["unchanged"], 2);
+    for new_name in ["licence/103", "licence/102"] {
+        let (result, error) = printed(&live, &line(new_name), 1);
+        assert!(error.contains("VERSION_CONFLICT"), "{error}");
+        assert_eq!(result["conflicting"], 2);
+    }
 }
 
 #[test]
@@ -328,7 +336,9 @@ fn an_author_with_an_approver_records_nothing_until_the_approver_signs() {
     runtime.unwrap().block_on(async {
         let session = session::connect(&settings).await.unwrap();
         let laboratory = key(LABORATORY);
-        let draft = || kv::draft_transaction(&session, &puts, &laboratory, PutOptions::default());
+        let mut options = PutOptions::default();
+        options.idempotency_key = Some("delivery 1");
+        let draft = || kv::draft_transaction(&session, &puts, &laboratory, options);
         let mut entry = draft().await.unwrap().unwrap();
         cairn_client::drafts::sign(&session.chain.id, &mut entry, &key(AUTHORITY)).unwrap();
         session

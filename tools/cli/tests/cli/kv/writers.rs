@@ -4,7 +4,8 @@
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use cairn_client::kv::{Basis, Call, Outcome, Row, Write};
+use cairn_client::failure::Failure;
+use cairn_client::kv::{Basis, Call, CallOptions, Outcome, Row, Write};
 use cairn_client::session;
 use cairn_client::settings::Settings;
 use cairn_ledger::apps::kv::recorded;
@@ -311,10 +312,9 @@ impl World {
             .build();
         let result = runtime.unwrap().block_on(async {
             let session = session::connect(&settings).await?;
-            Call::begin(&session, &writes, &signer, &())
-                .await?
-                .run()
-                .await
+            let call = Call::new(&session, &signer);
+            let report = call.run(&writes, CallOptions::default()).await?;
+            Ok::<_, Failure>(report.rows)
         });
         let ([write], before) = (writes, self.history.len());
         let pending = std::mem::take(&mut *self.faults.lock().unwrap()).pending;
@@ -361,20 +361,20 @@ impl World {
             (written.version as usize, real)
         });
         let latest = history.last();
-        // With `if_version`, a call does not wait, and only promises that the version has its value.
-        let may_be_old = put.if_version.is_some() && matches!(fault, Fault::Replay(_));
         match (outcome, named) {
             (Outcome::New | Outcome::Changed, Some((version, real))) => {
                 assert!(has_value(real) && version == history.len() && version > before);
                 assert_eq!(outcome == Outcome::New, version == 1);
             }
             (Outcome::Unchanged, Some((version, real))) => {
+                assert!(has_value(real) && version == history.len() && !real.is_erased);
                 assert!(
-                    has_value(real) && (may_be_old || version == history.len() && !real.is_erased)
+                    put.if_version
+                        .is_none_or(|expected| expected == version as u64)
                 );
             }
             (Outcome::Erased, Some((version, real))) => {
-                assert!(real.is_erased && (may_be_old || version == history.len()));
+                assert!(real.is_erased && version == history.len());
                 assert!(real.value == put.value || real.key != public(self.key));
             }
             (Outcome::Superseded, Some((version, real))) => {
