@@ -3,10 +3,12 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
-import { test } from "./time-limit.mjs";
+import { extended, test } from "./time-limit.mjs";
 import { PHONE, barriers, choose, isOnScreen, open, shot } from "./browser.mjs";
 import { behind, files } from "./servers.mjs";
+import { Testnet } from "./testnet.mjs";
 import { linksIn } from "./visit.mjs";
+import { MINUTE, until } from "./wait.mjs";
 
 const SMALL = { ...PHONE, viewport: { width: 360, height: 640 } };
 /** The demo has revoked it. */
@@ -66,6 +68,23 @@ export function register(world) {
     await says(page, /Not known yet.*may no longer hold.*Statusvalid/);
     await page.locator(".write h3 a", { hasText: LICENCE }).click();
     await says(page, new RegExp(`“${LICENCE}”Not known yet: no connection`));
+  });
+
+  extended("a value is still shown after a long time without a quorum", async (t) => {
+    const net = new Testnet();
+    t.after(() => net.stop());
+    await net.manage("up");
+    const [node] = net.nodes();
+    const office = `${net.folder}/keys/author-1.key`;
+    await net.cairn("kv", "put", "licence/1", "valid", "--public", "--key", office);
+    const { public_key: author } = await net.cairn("key", "show", office);
+    for (const number of ["2", "3", "4"]) await net.manage("down", "--node", number);
+    // A member's time follows that of the others, so moving the clock would not age its certificate.
+    const reason = async () => (await (await fetch(`${node}/api/v1/kv/${author}?name=licence/1&local=true`)).json()).reason;
+    await until("the node refuses other clients", async () => (await reason()) === "OLD_ANSWER", 2 * MINUTE);
+
+    const page = await open(await device(t), `${node}/#/value/${net.chain.slice(0, 8)}/${encodeURIComponent("licence/1")}/${author}`);
+    await says(page, /“valid”.*Version 1/);
   });
 
   test("any name and any value is shown as what it is, and a wrong link never says that there is none", async (t) => {
