@@ -87,7 +87,7 @@ test("a name gets one version for each change, and a loser is told", async () =>
     ["1 true", "1 false", "2 true", "3 true"],
   );
   await assert.rejects(put("suspended", 1), { reason: "VERSION_CONFLICT", message: /version 2 had the same value/ });
-  assert.deepEqual(await put("valid", 0), { ...written[3], is_new: false });
+  await assert.rejects(put("valid", 0), { reason: "VERSION_CONFLICT", message: /equal/ });
 
   const racers = await Promise.allSettled([..."abc"].map((value) => put(value, 3)));
   assert.deepEqual(racers.map(({ reason }) => reason?.reason).sort(), ["VERSION_CONFLICT", "VERSION_CONFLICT", undefined]);
@@ -107,8 +107,8 @@ test("a node that is behind neither causes a conflict nor swallows a value", asy
   const [ledger, alone] = [await cairn.connect(net.nodes(), net.chain), await cairn.connect([old], net.chain, { maxAgeMs: Number.POSITIVE_INFINITY, timeoutMs: 10_000 })];
   await put(ledger, "revoked");
   // The node has the version before its answer is frozen.
-  await (await cairn.connect([net.nodes()[0]], net.chain)).put(name, "revoked", key, { public: false, ifVersion: 0 });
-  assert.equal((await put(alone, "revoked", 0)).version, 1);
+  await (await cairn.connect([net.nodes()[0]], net.chain)).put(name, "revoked", key, { public: false });
+  assert.equal((await put(alone, "revoked", 1)).version, 1);
   await put(ledger, "valid");
   const strict = await cairn.connect([old], net.chain);
 

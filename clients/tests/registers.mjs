@@ -33,7 +33,7 @@ export function registers(world) {
     return () => fetched.mock.calls.filter(({ arguments: [url] }) => path.test(url)).length;
   };
 
-  test("a transaction writes all names or none, and can be repeated", async (t) => {
+  test("a transaction writes all names or none", async (t) => {
     const ledger = await connect();
     const key = await newAuthor("Licence Office");
     await ledger.put("old", "valid", key, PUBLIC);
@@ -46,7 +46,7 @@ export function registers(world) {
     assert.equal(reads(), 0);
     assert.deepEqual(written.map(({ version, entry_id, is_new }) => [version, entry_id, is_new]), [2, 1].map((version) => [version, written[0].entry_id, true]));
     assert.equal((await ledger.get(key.publicKey, "new")).versions[0].position, written[1].position);
-    assert.deepEqual(await ledger.transaction(transfer("new"), key, PUBLIC), written.map((one) => ({ ...one, is_new: false })));
+    await assert.rejects(ledger.transaction(transfer("new"), key, PUBLIC), { reason: "VERSION_CONFLICT", names: ["old", "new"] });
 
     // The old licence has the wanted value already, but this is another transfer.
     await assert.rejects(ledger.transaction(transfer("third"), key, PUBLIC), { reason: "VERSION_CONFLICT", names: ["old"] });
@@ -73,7 +73,7 @@ export function registers(world) {
     await assert.rejects(ledger.putMany(items, key, PUBLIC), { reason: "VERSION_CONFLICT", names: ["n5"] });
     const sizes = [];
     for await (const { writes } of ledger.entries(start)) sizes.push(writes.length);
-    assert.deepEqual(sizes, [1, 999]);
+    assert.deepEqual(sizes, [1_000]);
 
     await world.net.settled();
     const listing = await ledger.listValues(key.publicKey);
@@ -84,7 +84,7 @@ export function registers(world) {
     const fromLog = await ledger.listValues(key.publicKey);
     assert.deepEqual([fromLog.values, fromLog.rests_on], [listing.values, "log"]);
     const { changes } = await caughtUp(ledger.watch(key.publicKey));
-    assert.deepEqual(changes.map(({ versions, rests_on }) => `${versions.length} ${rests_on}`), ["1 log", "1 log", "999 log"]);
+    assert.deepEqual(changes.map(({ versions, rests_on }) => `${versions.length} ${rests_on}`), ["1 log", "1000 log"]);
   });
 
   test("before edition 10, values are put one by one, and no read names a log size", async (t) => {
@@ -109,7 +109,7 @@ export function registers(world) {
     const writes = [{ name: "batch/7", value: "passed", public: false }];
     const submissions = counter(t, /wait_for/);
     await assert.rejects(ledger.transaction(writes, key), { reason: "APPROVAL_MISSING", message: /draftTransaction/ });
-    const draft = new SignedEntry((await ledger.draftTransaction(writes, key)).file);
+    const draft = new SignedEntry((await ledger.draftTransaction(writes, key, { idempotencyKey: "batch 7" })).file);
     assert.deepEqual([submissions(), draft.fields.writes.map(({ name, text }) => `${name} ${text}`)], [0, ["batch/7 passed"]]);
     await assert.rejects(ledger.submit(draft), { reason: "APPROVAL_MISSING" });
     await ledger.submit(draft.approve(approver, ledger.chainId));
@@ -117,7 +117,8 @@ export function registers(world) {
     const proof = await ledger.get(key.publicKey, "batch/7", { ownKey: approver });
     assert.deepEqual([proof.text, proof.approverName, proof.versions[0].approved_by], ["passed", "Quality Manager", approver.publicKey]);
     assert.equal((await ledger.listValues(key.publicKey)).approver_name, "Quality Manager");
-    assert.equal(await ledger.draftTransaction([{ ...writes[0], ifVersion: 0 }], key), null);
+    await assert.rejects(ledger.draftTransaction([{ ...writes[0], ifVersion: 0 }], key), { reason: "VERSION_CONFLICT" });
+    assert.equal(await ledger.draftTransaction(writes, key, { idempotencyKey: "batch 7" }), null);
   });
 
   test("a watch resumes from its cursor, and follows a key change and an erasure, as the log does", async () => {

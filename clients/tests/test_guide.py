@@ -8,6 +8,7 @@ import subprocess
 import sys
 import time
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 
 import cairn
@@ -75,6 +76,16 @@ class Guide(LedgerTest):
         steps = [printed("sh", f"cairn kv put licence/1 {value}", REGISTERS) for value in ("valid", "revoked")]
         self.assertRegex(self.run_program("sh", "-ec", "\n".join(steps)), '(?s)"valid".*"revoked"')
 
+    def test_a_repetition_records_nothing(self) -> None:
+        self.assertIn("recorded before", self.run_program("sh", "-ec", printed("sh", "cairn kv put stock/17", REGISTERS)))
+        self.assertEqual(self.connect().get(cairn.Key.read(self.key()).public_key, "stock/17").version, 2)
+
+    def test_competing_programs_count_each_increment_once(self) -> None:
+        (self.folder / "counter.py").write_text(printed("python", "import uuid", REGISTERS))
+        with ThreadPoolExecutor() as pool:
+            outputs = list(pool.map(lambda _: self.run_program(sys.executable, "counter.py"), range(3)))
+        self.assertEqual(sorted(map(int, " ".join(outputs).split())), [1, 2, 3, 4, 5, 6])
+
     @unittest.skipUnless(shutil.which("jq"), "jq is missing")
     def test_a_value_over_http(self) -> None:
         # Another test writes the name of the example.
@@ -85,9 +96,10 @@ class Guide(LedgerTest):
 
     @unittest.skipUnless(shutil.which("jq"), "jq is missing")
     def test_errors_in_a_shell_script(self) -> None:
-        script = printed("sh", "if cairn kv put").replace("licence/40", "permit/40")
-        self.assertIn("recorded\n", self.run_program("sh", "-ec", script))
-        conflict = self.run_program("sh", "-ec", script.replace(" valid ", " revoked "))
+        script = printed("sh", "status=0").replace("licence/40", "permit/40")
+        for _ in range(2):
+            self.assertIn("recorded\n", self.run_program("sh", "-ec", script))
+        conflict = self.run_program("sh", "-ec", script.replace("case 40", "case 41"))
         self.assertIn("failed: VERSION_CONFLICT\n", conflict)
 
     def test_the_rust_example_of_a_register_is_that_of_the_crate(self) -> None:

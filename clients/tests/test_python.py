@@ -78,8 +78,8 @@ class Package(LedgerTest):
         self.assertEqual([(it.version, it.is_new) for it in written], [(1, True), (1, False), (2, True), (3, True)])
         with self.assertRaisesRegex(cairn.Refused, "version 2 had the same value.*VERSION_CONFLICT"):
             ledger.put("许可/17", b"\xff", self.notary, public=True, if_version=1)
-        again = ledger.put("许可/17", "valid", self.notary, public=True, if_version=0)
-        self.assertEqual((again.entry_id, again.is_new), (written[3].entry_id, False))
+        with self.assertRaisesRegex(cairn.Refused, "equal.*VERSION_CONFLICT"):
+            ledger.put("许可/17", "valid", self.notary, public=True, if_version=0)
         history = cairn.verify(ledger.history(office, "许可/17").file, self.chain_id)
         self.assertEqual([(it.value, it.text) for it in history], [(b"valid", "valid"), (b"\xff", None), (b"valid", "valid")])
 
@@ -106,7 +106,7 @@ class Package(LedgerTest):
         end = cairn.Write("old", "transferred", if_version=1)
         transfer = [end, cairn.Write("new", "valid", if_version=0), cairn.Write("holder", "Li", if_version=0, public=False)]
         for is_new in (True, False):
-            written = ledger.transaction(transfer, key, public=True)
+            written = ledger.transaction(transfer, key, public=True, idempotency_key="sale")
             self.assertEqual({(version.entry_id, version.is_new) for version in written.values()}, {(written["old"].entry_id, is_new)})
         self.assertCountEqual([version.position for version in written.values()], range(3))
         self.assertEqual(ledger.get(key.public_key, "holder").state, "withheld")
@@ -125,7 +125,7 @@ class Package(LedgerTest):
             ledger.transaction(writes, key)
         self.assertEqual(refused.exception.reason, "APPROVAL_MISSING")
         file = self.folder / "batch.draft"
-        ledger.draft_transaction(writes, key).save(file)
+        ledger.draft_transaction(writes, key, idempotency_key="batch 7").save(file)
         self.assertEqual(file.stat().st_mode & 0o077, 0)
         draft = cairn.Entry.load(file)
         self.assertEqual([(write["name"], write["text"]) for write in draft.fields["writes"]], [("batch/7", "passed")])
@@ -134,7 +134,7 @@ class Package(LedgerTest):
         self.assertEqual((proof.text, proof.approver_name), ("passed", "Quality Manager"))
         self.assertEqual([version.approved_by for version in proof], [approver.public_key])
         self.assertEqual(ledger.list_values(key.public_key).approver, approver.public_key)
-        self.assertIsNone(ledger.draft_transaction(writes, key))
+        self.assertIsNone(ledger.draft_transaction(writes, key, idempotency_key="batch 7"))
 
     def test_a_watch_resumes_and_follows_a_key_change_and_an_erasure_as_the_log_does(self) -> None:
         ledger, key = self.ledger, self.new_author("Watched Office")
