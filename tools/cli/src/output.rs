@@ -339,7 +339,6 @@ fn emit_to_stderr(text: &str) {
     let _ = writeln!(stderr(), "{text}");
 }
 
-/// Ends the command if the results could not be written.
 /// Runs a command that watches. If the reader closes the pipe, the process ends, even while nothing is printed.
 pub async fn while_read<T>(watch: impl Future<Output = T>) -> T {
     tokio::select! {
@@ -375,6 +374,7 @@ async fn pipe_closed() -> io::Result<()> {
     Ok(())
 }
 
+/// Ends the command if the results could not be written.
 fn finish(written: io::Result<()>) {
     match written {
         Ok(()) => {}

@@ -13,7 +13,7 @@ use tonic::Status;
 use tonic::codegen::http::{StatusCode, Uri};
 
 use crate::cause::Cause;
-use crate::nodes::members_only::{MEMBERS_ONLY, is_from_replica};
+use crate::nodes::members_only::is_from_replica;
 use crate::nodes::not_grpc::NotGrpc;
 
 /// How long a server may take to show what it speaks.
@@ -45,8 +45,7 @@ pub(crate) enum Diagnosis {
 pub(crate) async fn diagnose(node: &str, status: &Status) -> Option<Diagnosis> {
     let permanent = |cause, message| Diagnosis::Permanent(Fault { cause, message });
     if is_from_replica(status) {
-        let message = format!("{} ({MEMBERS_ONLY})", status.message());
-        return Some(permanent(None, message));
+        return Some(permanent(None, status.message().to_owned()));
     }
     if let Some(answer) = NotGrpc::behind(status) {
         return (answer.is_permanent()).then(|| permanent(None, answer.to_string()));

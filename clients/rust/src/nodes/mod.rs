@@ -440,7 +440,7 @@ impl Nodes {
             return Err(match fault.cause.clone() {
                 Some(cause) => failure.because(cause),
                 None if self.are_all_replicas() => failure
-                    .with_named_key(MEMBERS_ONLY)
+                    .with_key(MEMBERS_ONLY)
                     .in_chinese("只读副本不提供这项服务。请在设置中添加一家成员机构的节点。"),
                 None => failure,
             });

@@ -133,9 +133,7 @@ impl Session {
         };
         let response = self.selector.ask_newest(what, dated).await;
         response.map_err(|failure| match failure.cause_key() {
-            READ_NOT_CONFIRMED => failure
-                .because(Cause::NotLinearizable)
-                .in_chinese("在线的成员机构不够，无法确认最新状态，结果不明。请稍后再试。"),
+            READ_NOT_CONFIRMED => failure.because(Cause::NotLinearizable),
             _ => failure,
         })
     }
