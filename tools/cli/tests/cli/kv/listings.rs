@@ -109,7 +109,7 @@ fn restricted_values_go_only_to_a_private_file_that_cannot_be_published() {
     put(&live, "licence valid --public");
     let file = live.path("own.csv");
     has_all(
-        &table(&live, &listing(""), 0),
+        &table(&live, &listing("--trust-one-index"), 0),
         &["withheld", "erased", "\"valid\"", "--no-index"],
     );
     let (_, error) = printed(&live, &listing(&format!("--restricted-out {file}")), 1);

@@ -1,12 +1,16 @@
 //! A register of licences: versions, repeated commands, races, privacy, and nodes that hide something.
 
+mod completeness;
 mod editions;
 mod intents;
+mod linearizable;
 mod listings;
 mod lists;
 mod names;
 mod own_writes;
 mod readers;
+mod repetitions;
+mod sessions;
 mod spent_quota;
 mod transactions;
 mod watching;

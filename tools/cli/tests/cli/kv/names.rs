@@ -26,7 +26,7 @@ fn a_listing_receives_no_more_bytes_after_further_versions() {
         }
         let traffic = Traffic::default();
         let node = traffic.beside(&Node::start(&ledger), 1);
-        let listing = json(&node.args(&words(&list_line(HEALTH, ""))));
+        let listing = json(&node.args(&words(&list_line(HEALTH, "--trust-one-index"))));
         assert_eq!(column(&listing, "text"), format!("v{versions} v{versions}"));
         traffic.take()
     };
@@ -67,7 +67,11 @@ fn a_false_index_neither_hides_a_name_nor_adds_one_of_another_author() {
             listing["rests_on"]
         ])
     };
-    assert_eq!(shown(&live.node, ""), json!(["b", 1, "one-index"]));
+    assert_eq!(shown(&live.node, ""), json!(["a b", 1, "log"]));
+    assert_eq!(
+        shown(&live.node, "--trust-one-index"),
+        json!(["b", 1, "one-index"])
+    );
     let both = format!("--node {}", honest.url);
     assert_eq!(shown(&live.node, &both), json!(["a b", 1, "two-indexes"]));
     let own = format!("{both} --read-own --key {}", live.key("health"));
@@ -89,7 +93,7 @@ fn reads_name_the_approver() {
         .name
         .clone();
     let live = Live::of(ledger);
-    for command in ["list", "get batch", "history batch"] {
+    for command in ["list --trust-one-index", "get batch", "history batch"] {
         let line = format!("kv {command} --author {}", id(LABORATORY));
         has_all(
             &table(&live, &line, 0),
@@ -98,7 +102,7 @@ fn reads_name_the_approver() {
         assert_eq!(live.run(&words(&line))["approver_name"], name);
     }
     assert_eq!(
-        live.run(&words(&list_line(HEALTH, "")))["approver"],
+        live.run(&words(&list_line(HEALTH, "--trust-one-index")))["approver"],
         Value::Null
     );
 }

@@ -247,7 +247,7 @@ fn a_value_that_is_erased_between_its_proof_and_its_reading_is_erased() {
     for (command, field, expected) in [
         ("put --from LISTING --restricted", "erased", json!(1)),
         ("get licence/17", "state", json!("erased")),
-        ("list", "erased", json!(1)),
+        ("list --trust-one-index", "erased", json!(1)),
     ] {
         let (live, key) = rekeyed();
         let listing = format!("name,restricted_value,listed_version\n{NAME},secret,1\n");

@@ -97,12 +97,12 @@ fn erase(ledger: &mut Ledger, entry: &v1::SignedEntry, name: &str) {
     ledger.submit(EntryKind::BodyErasure, &GRANTERS, &[], &erasure);
 }
 
-fn watch_line(author: u8, flags: &str) -> String {
+pub fn watch_line(author: u8, flags: &str) -> String {
     let line = format!("kv watch --author {} --once -o json {flags}", id(author));
     line.trim_end().to_owned()
 }
 
-fn changes(node: &Node, author: u8, flags: &str) -> Vec<Value> {
+pub fn changes(node: &Node, author: u8, flags: &str) -> Vec<Value> {
     let done = cairn(&node.args(&words(&watch_line(author, flags))))
         .assert()
         .success();
@@ -114,7 +114,7 @@ fn changes(node: &Node, author: u8, flags: &str) -> Vec<Value> {
 }
 
 /// Each event with its sorted versions. A version without a name is shown by the name that has its hash.
-fn summary(changes: &[Value]) -> Vec<String> {
+pub fn summary(changes: &[Value]) -> Vec<String> {
     let version = |version: &Value| {
         let has_hash =
             |name: &&str| version["name_hash"] == name_hash(&public(HEALTH), name).to_string();
@@ -175,11 +175,15 @@ fn a_watch_delivers_whole_transactions_across_a_key_change_and_resumes_after_eac
         }
         Ok(response)
     });
-    let all = changes(&node, HEALTH, "--prefix a/");
+    let all = changes(&node, HEALTH, "--prefix a/ --trust-one-index");
     assert_eq!(summary(&all), expected);
     assert_eq!(all[4]["rests_on"], "one-index");
     for (number, change) in all[..4].iter().enumerate() {
-        let rest = changes(&node, HEALTH, &format!("--prefix a/ {}", after(change)));
+        let rest = changes(
+            &node,
+            HEALTH,
+            &format!("--prefix a/ --trust-one-index {}", after(change)),
+        );
         assert_eq!(summary(&rest), expected[number + 1..]);
     }
     let from_log = changes(
@@ -308,7 +312,8 @@ fn one_node_hides_no_change_and_a_stale_node_is_no_idle_register() {
             ..request
         })
     });
-    fails(&without_bodies.args(&words(&watch_line(HEALTH, ""))), 10);
+    let alone = watch_line(HEALTH, "--trust-one-index");
+    fails(&without_bodies.args(&words(&alone)), 10);
     for liar in [hiding(Node::start(&ledger)), without_bodies] {
         let all = changes(
             &liar,
