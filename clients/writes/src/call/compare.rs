@@ -9,7 +9,7 @@ use cairn_ledger::hash::Hash;
 use cairn_ledger::verify::{Content, Version};
 use cairn_proto::v1;
 
-use super::record::Batch;
+use super::batch::Batch;
 use super::{BATCH, PutCall, Stage, Task, decoded};
 use crate::options::Goal;
 use crate::report::{PutError, Row, Written};

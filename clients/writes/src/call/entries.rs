@@ -3,17 +3,16 @@
 //! From edition 10, an entry is a transaction that is as large as the ledger allows. Before that, each value has an
 //! entry of its own.
 
-use cairn_ledger::apps::kv::decide::Decision;
 use cairn_ledger::apps::kv::{self, Prepared};
 use cairn_ledger::data::transaction::MAX_WRITES;
 use cairn_ledger::edition::TRANSACTIONS;
 use cairn_ledger::encoding::visible;
 use cairn_ledger::entry::{self, Draft, again, draft_lifetime};
-use cairn_ledger::hash::{self, Hash};
+use cairn_ledger::hash;
 use cairn_ledger::runtime::{allowance, idempotency};
 use cairn_proto::v1::{self, EntryKind};
 
-use super::record::Batch;
+use super::batch::{Batch, Packed};
 use super::{PutCall, Task};
 use crate::report::PutError;
 
@@ -21,16 +20,6 @@ use crate::report::PutError;
 const ENTRY_TOO_LARGE: &str = "ENTRY_TOO_LARGE";
 /// About the bytes that a `NAMED_VALUE` has in addition to those of a write in a transaction.
 const NAMED_VALUE_OVERHEAD: u64 = 220;
-
-/// A signed entry of a call.
-pub(super) struct Packed {
-    pub entry: v1::SignedEntry,
-    pub id: Hash,
-    /// The index and the decision of each row, in the order of the entry's writes.
-    pub values: Vec<(usize, Decision)>,
-    /// Whether an earlier request has sent the entry.
-    pub was_sent: bool,
-}
 
 impl PutCall<'_> {
     /// The entries for the next request of a batch, all of whose rows are due.

@@ -10,11 +10,13 @@
 //! | `repetition` | finds the entries that earlier calls with the same idempotency key have recorded |
 //! | `record` | submits entries, and finds the losers of a race |
 //! | `entries` | packs values into entries, and signs them |
+//! | `batch` | has the rows and entries that these tasks pass on |
 //!
 //! A value with an expected version counts as written only if the call has the proof of its own entry, or of an entry
 //! with its idempotency key. An equal value in the register never stands in for that proof.
 
 mod author;
+mod batch;
 mod compare;
 mod entries;
 mod record;
@@ -37,9 +39,8 @@ use cairn_proto::v1;
 use prost::Message;
 
 use self::author::Author;
+use self::batch::{Batch, Packed};
 use self::compare::{Comparison, Explanation};
-use self::entries::Packed;
-use self::record::Batch;
 use self::repetition::Match;
 use crate::options::{Mode, Options};
 use crate::report::{PutError, Report, Row, StopCause, Stopped};

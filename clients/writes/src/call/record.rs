@@ -3,52 +3,14 @@
 //! A rejection does not say which names caused it, so the call compares the entry's rows again. In a list, the rows
 //! that have not lost go into a new entry.
 
-use std::collections::BTreeMap;
-
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify::Version;
 
+use super::batch::{Batch, Packed, Rejection};
 use super::compare::Comparison;
-use super::entries::Packed;
 use super::{BATCH, PutCall, Stage, Task};
 use crate::report::{PutError, Written};
 use crate::request::{Request, Verdict};
-
-/// Rows that are compared and submitted together, with one request at a time.
-#[derive(Default)]
-pub(super) struct Batch {
-    /// The indexes of the rows, in ascending order.
-    pub indexes: Vec<usize>,
-    /// With an idempotency key: the group that the rows belong to.
-    pub group: usize,
-    /// Entries with one value each that were sent, and have no verdict. They are sent again unchanged.
-    pub waiting: BTreeMap<usize, Packed>,
-    /// Whether the rows were compared after the call had lost its first race.
-    is_compared_after_race: bool,
-    /// The rejected entries, by id.
-    rejections: BTreeMap<Hash, Rejection>,
-}
-
-impl Batch {
-    /// Moves the rows from `at` on into a new batch.
-    pub fn split_off(&mut self, at: usize) -> Batch {
-        Batch {
-            indexes: self.indexes.split_off(at),
-            is_compared_after_race: self.is_compared_after_race,
-            ..Batch::default()
-        }
-    }
-}
-
-/// An entry that has lost a race.
-struct Rejection {
-    packed: Packed,
-    is_proven: bool,
-    /// The number of entries that were known for the group when the entry was signed.
-    known_entries: u32,
-    /// The entry's leaf, if the register shows that the rejection was a false report.
-    accepted_at: Option<u64>,
-}
 
 impl PutCall<'_> {
     /// Divides rows into batches. With an idempotency key, a batch has only rows of one group.

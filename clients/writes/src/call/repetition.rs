@@ -20,7 +20,7 @@ use cairn_ledger::runtime::idempotency;
 use cairn_ledger::verify::{Content, Version};
 use cairn_proto::v1::{self, EntryKind, RejectReason};
 
-use super::record::Batch;
+use super::batch::Batch;
 use super::{BATCH, PutCall, Task};
 use crate::report::{PutError, Row, Written};
 use crate::request::{Request, VersionsRequest};

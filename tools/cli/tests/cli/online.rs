@@ -317,14 +317,14 @@ fn a_submit_waits_until_the_entry_is_certified() {
 }
 
 #[test]
-fn a_rejected_entry_is_exit_1_and_one_that_stays_uncommitted_exit_3() {
+fn a_rejected_entry_is_exit_1_and_one_that_stays_uncommitted_exit_13() {
     let mut scene = Scene::with_document();
     let (node, file) = (scene.node(), duplicate_entry(&mut scene));
     let submit = node.args(&["entry", "submit", &file, "-o", "json"]);
     let rejected = fails(&submit, 1);
     assert!(rejected.contains("EVIDENCE_EXISTS"), "{rejected}");
     node.claim_states(&[EntryState::Pending]);
-    let pending = fails(&[&submit[..], &["--timeout", "3"]].concat(), 3);
+    let pending = fails(&[&submit[..], &["--timeout", "3"]].concat(), 13);
     assert!(pending.contains("cairn entry status"), "{pending}");
 }
 

@@ -68,6 +68,6 @@ fn a_rejection_in_an_error_does_not_count_without_its_proof() {
     });
 
     let submit = ["entry", "submit", &file, "--timeout", "3", "-o", "json"];
-    let error = fails(&node.args(&submit), 1);
+    let error = fails(&node.args(&submit), 13);
     assert!(error.contains("no node proves it"), "{error}");
 }

@@ -23,7 +23,7 @@ fn an_error_about_several_nodes_has_the_cause_first_and_as_a_key() {
     );
     let line = ledger.line(&submit, &[&dead_url(), &node.url]);
 
-    let stderr = fails(&words(&line), 1);
+    let stderr = fails(&words(&line), 13);
     let lines: Vec<&str> = stderr.lines().map(str::trim_start).collect();
     let [first, of_node, of_dead] = lines[..] else {
         panic!("{stderr}");
@@ -33,8 +33,8 @@ fn an_error_about_several_nodes_has_the_cause_first_and_as_a_key() {
     assert_eq!(of_node, expected);
     assert!(of_dead.starts_with(&format!("{}: ", dead_url())));
 
-    let error = error_of(&line, 1);
-    assert_eq!(error["reason"], "FAILED");
+    let error = error_of(&line, 13);
+    assert_eq!(error["reason"], "UNKNOWN");
     assert_eq!(error["cause"], "NO_QUORUM");
     assert_eq!(error["retryable"], true);
 }
@@ -71,7 +71,7 @@ fn an_entry_that_waits_for_its_certificate_names_the_missing_cosigner() {
         "entry submit {} --timeout 3",
         ledger.scene.write("entry", entry)
     );
-    let error = error_of(&ledger.line(&submit, &[&node.url]), 3);
+    let error = error_of(&ledger.line(&submit, &[&node.url]), 13);
     let message = error["message"].as_str().unwrap();
     let expected = "waits for the cosignature of member 8 (Notary)";
     assert!(message.contains(expected), "{message}");
