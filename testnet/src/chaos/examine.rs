@@ -11,12 +11,16 @@ use cairn_ledger::verify;
 use cairn_proto::v1;
 use tokio::time::sleep;
 use tonic::{Code, Status};
+use tonic_types::StatusExt as _;
 
+use crate::harness::admin::at_any_age;
 use crate::workload::client::Ledger;
 use crate::workload::oracle::{self, Ack};
 
 /// A node whose newest block has its certificate serves at once.
 const VIEW_TIMEOUT: Duration = Duration::from_millis(400);
+/// A node that starts alone reports no absence for five seconds.
+const START_TIMEOUT: Duration = Duration::from_secs(30);
 /// How often a node may move on while it is asked: nobody writes meanwhile.
 const MAX_RETRIES: u32 = 5;
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
@@ -180,6 +184,7 @@ async fn state(ledger: &mut Ledger, expected: &Expected, ack: &Ack) -> anyhow::R
         namespace: "evidence".to_owned(),
         key: ack.document.to_bytes(),
         min_tree_size: 0,
+        local: true,
     };
     let answer = match ledger.get_map_proof(request).await {
         Ok(answer) => answer.into_inner().receipt.context("no map receipt")?,
@@ -212,15 +217,25 @@ async fn status(ledger: &mut Ledger, ack: &Ack) -> anyhow::Result<bool> {
     Ok(true)
 }
 
+fn is_starting(status: &Status) -> bool {
+    let info = status.get_details_error_info();
+    info.is_some_and(|info| info.reason == "NODE_BEHIND")
+}
+
 async fn absence(ledger: &mut Ledger, expected: &Expected) -> anyhow::Result<bool> {
     let request = v1::GetMapProofRequest {
         namespace: "evidence".to_owned(),
         key: hash::plain(b"never recorded").to_bytes(),
         min_tree_size: 0,
+        local: true,
     };
-    let answer = match ledger.get_map_proof(request).await {
-        Ok(answer) => answer.into_inner().receipt.context("no map receipt")?,
-        Err(status) => return check_error(&status).context("absence").map(|()| false),
+    let deadline = Instant::now() + START_TIMEOUT;
+    let answer = loop {
+        match ledger.get_map_proof(at_any_age(request.clone())).await {
+            Ok(answer) => break answer.into_inner().receipt.context("no map receipt")?,
+            Err(status) if is_starting(&status) && Instant::now() < deadline => {}
+            Err(status) => return check_error(&status).context("absence").map(|()| false),
+        }
     };
     let found = verify::map_receipt(&expected.chain, &answer).context("absence")?;
     ensure!(found.value.is_none(), "what was never recorded has a state");

@@ -13,6 +13,8 @@ use cairn_proto::v1::{
     GetNodeStatusResponse, GetReplicaStatusRequest, GetReplicaStatusResponse, UnconfirmedPeriods,
 };
 use prost::Message as _;
+use tonic::Request;
+use tonic::metadata::MetadataValue;
 use tonic::transport::{Channel, Endpoint};
 
 /// How long a node may take to serve, to be certified, or to catch up.
@@ -20,6 +22,14 @@ pub(super) const TIMEOUT: Duration = Duration::from_secs(60);
 pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(15);
 /// A node on this machine answers within milliseconds, or is busy or gone.
 const CALL_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// A read that the node serves however old its certificate is, as in an outage or after a test has moved the clock.
+pub fn at_any_age<T>(message: T) -> Request<T> {
+    let mut request = Request::new(message);
+    let any = MetadataValue::from_static("any");
+    request.metadata_mut().insert("cairn-max-age", any);
+    request
+}
 
 /// The operator's connection to one node.
 #[derive(Debug, Clone)]
@@ -56,7 +66,11 @@ impl Admin {
             ..Default::default()
         };
         let mut client = LedgerServiceClient::new(self.0.clone());
-        let receipt = client.get_map_proof(request).await?.into_inner().receipt;
+        let receipt = client
+            .get_map_proof(at_any_age(request))
+            .await?
+            .into_inner()
+            .receipt;
         let proof = receipt.and_then(|it| it.proof).context("no proof")?;
         Ok(!UnconfirmedPeriods::decode(proof.value)?.periods.is_empty())
     }
