@@ -11,6 +11,7 @@ use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, EntryKind};
+use ed25519_dalek::SigningKey;
 
 use crate::fixture::{AUTHOR, AUTHORITY, EPOCH_MS, LIFETIME_MS, Ledger, key, public};
 
@@ -71,6 +72,11 @@ pub(crate) fn marked_values_in(bytes: &[u8]) -> impl Iterator<Item = u64> {
 }
 
 impl Ledger {
+    /// The author's key with this number.
+    pub fn author_key(&self, number: u64) -> SigningKey {
+        key(number)
+    }
+
     /// Signs `write` with these keys. The first is the author's, and any other approves.
     pub fn sign_write(&self, write: &RegisterWrite, keys: &[u64], nonce: u64) -> Admitted {
         let keys = Vec::from_iter(keys.iter().copied().map(key));

@@ -65,7 +65,7 @@ pub enum Outcome {
     Succeeded(String),
     /// The names already had the values, and nothing was recorded.
     Unchanged,
-    /// The write failed, because a name did not have the expected version.
+    /// The write failed, because a name did not have the expected version, or another write came first.
     Conflict,
     /// The write failed with this reason.
     Failed(String),

@@ -66,6 +66,8 @@ pub(crate) fn check(calls: &[Call], log: &Log<'_>, positions: &Positions) -> Res
                 let names = writes.iter().map(|write| &write.name);
                 match outcome {
                     Outcome::Failed(_) => 0,
+                    // A put without a condition has lost a race. The caller learns nothing about the state.
+                    Outcome::Conflict if writes.iter().all(|write| write.if_version.is_none()) => 0,
                     Outcome::Conflict => oldest_match(call, names, log, floor, |state| {
                         !log.has_expected_versions(state, writes)
                     })?,

@@ -201,6 +201,7 @@ fn a_conflict_and_an_unchanged_value_rest_on_a_current_state() {
     assert_eq!(with(put(3..6, 4, ON, Unchanged)), None);
     assert_eq!(with(put(5..6, 4, ON, Unchanged)), Some(Rule::StaleResponse));
     assert_eq!(with(put(6..9, 4, SECOND, Conflict)), None);
+    assert_eq!(with(put(1..5, 4, ON, Conflict)), None);
     let stale = put(8..9, 4, SECOND, Conflict);
     assert_eq!(with(stale), Some(Rule::StaleResponse));
 }

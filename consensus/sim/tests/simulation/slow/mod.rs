@@ -1,4 +1,5 @@
 //! Tests that take several seconds each.
 
+mod histories;
 mod membership;
 mod registers;
