@@ -29,9 +29,8 @@ async function respond(request) {
     ledger ??= await cairn.connect(settings.nodes, settings.chain_id, { timeoutMs: 1000 * settings.timeout });
     return await (request.get ? get(request.get) : put(request));
   } catch (error) {
-    if (error instanceof cairn.Unknown) return { cause: error.cause, entry_ids: error.entryIds };
-    if (error instanceof cairn.CairnError) return { cause: error.cause };
-    throw error;
+    if (!(error instanceof cairn.CairnError)) throw error;
+    return { cause: error.cause, entry_ids: error.isOutcomeUnknown ? error.entryIds : undefined };
   }
 }
 

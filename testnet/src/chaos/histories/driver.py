@@ -37,9 +37,9 @@ def put(request: dict[str, Any]) -> dict[str, Any]:
 def respond(request: dict[str, Any]) -> dict[str, Any]:
     try:
         return get(request["get"]) if "get" in request else put(request)
-    except cairn.Unknown as error:
-        return {"cause": error.cause, "entry_ids": list(error.entry_ids)}
     except cairn.CairnError as error:
+        if error.is_outcome_unknown:
+            return {"cause": error.cause, "entry_ids": error.entry_ids}
         return {"cause": error.cause}
 
 

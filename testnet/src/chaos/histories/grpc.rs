@@ -117,19 +117,15 @@ impl PlainClient {
     ) -> anyhow::Result<Outcome> {
         let names = Vec::from_iter(request.writes.iter().map(|write| write.name.clone()));
         let mut versions = Vec::from_iter(request.writes.iter().filter_map(|row| row.if_version));
-        let is_unconditional = versions.is_empty();
         // The ledger has only conditional writes, so the client has to read the version.
-        if is_unconditional {
+        if versions.is_empty() {
             let Some(seen) = self.read(register, &names).await? else {
                 return Ok(Outcome::Failed("a failed read".to_owned()));
             };
             versions.extend(seen.iter().map(|seen| seen.version));
         }
         let entry = sign(register, request, &versions, key)?;
-        Ok(match self.decide(register, &entry, &names).await? {
-            Outcome::Conflict if is_unconditional => Outcome::Failed("a lost race".to_owned()),
-            outcome => outcome,
-        })
+        self.decide(register, &entry, &names).await
     }
 
     /// Submits the entry until a node gives a final response.
@@ -142,8 +138,8 @@ impl PlainClient {
         let id = hash::plain(&entry.envelope).to_string();
         for attempt in 0..ATTEMPTS {
             let mut response = self.submit(entry).await;
-            let is_refused = |response: &Result<(), Status>| matches!(response, Err(error) if error.code() == Code::PermissionDenied);
-            if attempt > 0 && is_refused(&response) {
+            let code = response.as_ref().err().map(Status::code);
+            if attempt > 0 && code == Some(Code::PermissionDenied) {
                 // A node that is behind may not know the key yet. After a linearizable read, the node refuses the key
                 // only if the key was replaced, and no earlier attempt was recorded.
                 if self.read_at_same_node(register, names).await?.is_none() {

@@ -14,6 +14,7 @@ mod grpc;
 mod register;
 
 use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::fs;
 use std::net::SocketAddr;
@@ -141,7 +142,7 @@ impl Run<'_> {
         let command = if self.options.python.is_some() || self.options.javascript.is_some() {
             "testnet/histories".to_owned()
         } else {
-            installation::commands("testnet/chaos --histories").to_string()
+            installation::commands("testnet/chaos --histories")
         };
         let seconds = self.duration.as_secs();
         format!(
@@ -152,27 +153,39 @@ impl Run<'_> {
 }
 
 /// Prints how the calls of a front end have ended. A front end that fails every call breaks no rule of the checker, so
-/// this also requires a read and a write that succeeded.
+/// this also requires a read and a put that succeeded.
 fn report(front_end: &str, calls: &[Call]) -> anyhow::Result<()> {
-    let mut reads = 0;
-    let mut writes = 0;
-    let mut succeeded = 0;
-    for call in calls
-        .iter()
-        .filter(|call| call.client.starts_with(front_end))
-    {
-        match &call.action {
-            Action::Read(_) => reads += 1,
-            Action::Write { outcome, .. } => {
-                writes += 1;
-                succeeded += usize::from(matches!(outcome, Outcome::Succeeded(_)));
-            }
+    let mut counts: BTreeMap<&str, u32> = BTreeMap::new();
+    for call in calls {
+        if call.client.starts_with(front_end) {
+            *counts.entry(label(&call.action)).or_default() += 1;
         }
     }
-    println!("{front_end}: {reads} reads, {writes} writes, of which {succeeded} succeeded");
+    let listed = counts
+        .iter()
+        .map(|(label, count)| format!("{label} {count}"));
+    println!("{front_end}: {}", Vec::from_iter(listed).join(", "));
     ensure!(
-        reads > 0 && succeeded > 0,
-        "{front_end} needs a read and a write that succeed; run for longer, or on a faster machine"
+        counts.contains_key("read") && counts.contains_key("put"),
+        "{front_end} needs a read and a put that succeed; run for longer, or on a faster machine"
     );
     Ok(())
+}
+
+fn label(action: &Action) -> &str {
+    let Action::Write {
+        writes, outcome, ..
+    } = action
+    else {
+        return "read";
+    };
+    match outcome {
+        Outcome::Succeeded(_) if writes.len() == 1 => "put",
+        Outcome::Succeeded(_) => "transaction",
+        Outcome::Unchanged => "unchanged",
+        Outcome::Conflict => "conflict",
+        Outcome::Failed(reason) => reason,
+        Outcome::Unknown(_) => "unknown",
+        Outcome::Killed => "killed",
+    }
 }
