@@ -21,6 +21,7 @@ FIELD_OUT_OF_RANGE = 4
 NOT_WALKED = {
     "name": "it is in the genesis",
     "node": "it asks nothing",
+    "close": "it asks nothing",
     "sign": "`record` asks the same",
     "code": "it calls `value`",
     "lottery": "it calls `value`",

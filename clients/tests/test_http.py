@@ -189,8 +189,8 @@ class Http(HttpTest):
                 # Which facts a value of the map has depends on its namespace, and only a later answer has a `page`.
                 if name != "GetMapProof":
                     absent = {"ListVersions": {"page"}, "GetReceipt": {"named_value", "transaction", "writes"}}.get(name, set())
-                    # Only the error of a rejected entry has its status.
-                    self.assertEqual(set(answer.fields), set(fields) - ({"status"} if reason else absent))
+                    # Only the error of a submitted entry has its id and status.
+                    self.assertEqual(set(answer.fields), set(fields) - ({"entry_id", "status"} if reason else absent))
 
     def test_proofs_can_be_verified_without_the_node(self) -> None:
         document, restricted, lottery = self.document, self.restricted, self.lottery
