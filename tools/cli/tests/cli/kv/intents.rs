@@ -49,7 +49,7 @@ fn overwrite_does_not_replace_a_rows_own_basis() {
 }
 
 #[test]
-fn an_outdated_version_is_a_conflict_unless_the_latest_version_has_the_value() {
+fn an_outdated_version_is_a_conflict_even_if_the_latest_version_has_the_value() {
     let live = live();
     for value in ["valid", "suspended", "valid"] {
         put(&live, &format!("{NAME} {value} --public"));
@@ -64,8 +64,9 @@ fn an_outdated_version_is_a_conflict_unless_the_latest_version_has_the_value() {
         );
     }
     for version in 0..3 {
-        let latest = format!("{NAME} valid --if-version {version} --public");
-        assert_eq!(put(&live, &latest), json!([3, false]));
+        let equal = format!("{NAME} valid --if-version {version} --public");
+        let (_, error) = printed(&live, &put_line(&live, &equal), 1);
+        has_all(&error, &["VERSION_CONFLICT", "the value is equal"]);
     }
     let flags = format!("--public --previous {}", live.write("previous.csv", &row));
     assert_eq!(outcomes(&put_list(&live, &row, &flags, 0).0), "superseded");

@@ -212,7 +212,8 @@ fn without_a_new_certificate_a_value_is_not_recorded_before() {
     let line = put_line(&live, &format!("{NAME} revoked --public --timeout 1"));
     assert!(fails(&live.args(&words(&line)), 1).contains("OLD_ANSWER"));
     let numbered = format!("{NAME} revoked --public --if-version 0");
-    assert_eq!(put(&live, &numbered), json!([1, false]));
+    let conflict = fails(&live.args(&words(&put_line(&live, &numbered))), 1);
+    assert!(conflict.contains("VERSION_CONFLICT"), "{conflict}");
 }
 
 #[test]
@@ -296,7 +297,7 @@ fn nothing_is_sent_without_a_choice_of_readers_or_to_an_earlier_edition() {
 }
 
 #[test]
-fn a_node_that_is_a_moment_behind_causes_no_conflict() {
+fn a_node_that_is_a_moment_behind_does_not_decide_a_conflict() {
     let mut ledger = Ledger::of(chain("register", 8, now_ms() - HOUR));
     ledger.advance_to(now_ms());
     record(&mut ledger, "valid", 1);
@@ -306,11 +307,12 @@ fn a_node_that_is_a_moment_behind_causes_no_conflict() {
     let honest = Node::start(&ledger).of_member(2);
     let live = live();
     let line = put_line(&live, &format!("{NAME} revoked --if-version 2 --public"));
-    let written = json(&words(&format!(
+    let line = format!(
         "{line} --node {},{} --chain-id {}",
         behind.url, honest.url, ledger.chain.id
-    )));
-    assert_eq!(written["version"], 3);
+    );
+    let conflict = fails(&words(&line), 1);
+    assert!(conflict.contains("is at version 3, not at 2"), "{conflict}");
 }
 
 #[test]
