@@ -174,6 +174,7 @@ pub mod kv;
 pub mod language;
 pub mod member_changes;
 pub mod nodes;
+pub mod outbox;
 pub mod private_file;
 pub mod progress;
 pub mod proofs;

@@ -8,7 +8,7 @@ use cairn_proto::v1;
 
 use crate::age::MAX_AGE;
 use crate::failed_nodes::FailedNodes;
-use crate::session::outbox::Outbox;
+use crate::outbox::Outbox;
 
 /// The default timeout of a call.
 pub const TIMEOUT: Duration = Duration::from_secs(60);

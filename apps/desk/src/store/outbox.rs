@@ -264,7 +264,7 @@ impl Sender {
     }
 }
 
-impl cairn_client::session::outbox::Outbox for Sender {
+impl cairn_client::outbox::Outbox for Sender {
     fn keep(&self, entry: &v1::SignedEntry) -> Result<(), Failure> {
         let (id, kind) = (entry_id(entry), drafts::envelope(entry)?.kind());
         let sent_us = {

@@ -11,7 +11,7 @@ use cairn_proto::v1::{self, EntryState};
 
 use crate::cause_key::SESSION_CLOSED;
 use crate::failure::Failure;
-use crate::session::outbox::Outbox;
+use crate::outbox::Outbox;
 use crate::submit::entry_id;
 
 /// An outbox that remembers what one task has sent, such as a command or a call of a library.

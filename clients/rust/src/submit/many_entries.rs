@@ -21,7 +21,7 @@ use tonic::{Status, Streaming};
 use crate::failure::Failure;
 use crate::nodes::members_only::MemberChannel;
 use crate::nodes::{Backoff, Link, read_message};
-use crate::session::outbox::Outbox;
+use crate::outbox::Outbox;
 use crate::session::{Session, ledger_client};
 use crate::submit::one_entry::{SubmitResult, committed, note_attempt};
 use crate::submit::{accepted, entry_id};

@@ -7,7 +7,7 @@
 //! |---|---|---|
 //! | check the entry's size | `size` | `check_size` |
 //! | check what the rules would decide | `dry_run` | [`Session::check`] |
-//! | store the entry, if the application has an outbox | `session::outbox` | [`Session::with_outbox`] |
+//! | store the entry, if the application has an outbox | `outbox` | [`Session::with_outbox`] |
 //! | send the entry to one node after the other | `one_entry` | `Session::decide`, which [`Session::submit`] calls |
 //! | or send many entries on one stream | `many_entries` | [`Session::submit_all`] |
 //! | or send a job whose entries have a fixed order, and resume it | [`in_order`] | [`in_order::submit`] |
