@@ -69,7 +69,7 @@ fn an_outdated_version_is_a_conflict_even_if_the_latest_version_has_the_value() 
         has_all(&error, &["VERSION_CONFLICT", "the value is equal"]);
     }
     let flags = format!("--public --previous {}", live.write("previous.csv", &row));
-    assert_eq!(outcomes(&put_list(&live, &row, &flags, 0).0), "superseded");
+    assert_eq!(outcomes(&put_list(&live, &row, &flags, 1).0), "conflicting");
     assert_eq!(history(&live), "valid suspended valid");
 }
 
