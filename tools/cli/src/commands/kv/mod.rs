@@ -26,8 +26,11 @@ value up to 65,536 bytes. Keep personal data out of names, because anyone can te
 the public hash of a name.
 
 If the latest version already has the value, the command records nothing. For a compare-and-swap,
-pass --if-version. The command fails with VERSION_CONFLICT if --if-version is out of date, or if a
-concurrent write creates the next version first.
+pass --if-version. The command then fails with VERSION_CONFLICT unless it writes the next version
+itself, even if another writer has put the same value.
+
+After a timeout, the outcome is unknown, and the exit code is 13. To repeat the command safely, pass
+the same --idempotency-key each time.
 
 With --from, each row of the list is one write. A row replaces an existing value only if you pass
 --previous or --overwrite, or if the list has a column if_version or listed_version. In a terminal,
@@ -45,7 +48,7 @@ Examples:
   cairn kv put --from transfer.csv --atomic --public --key office.key
   cairn kv put --from february.xlsx --previous january.xlsx --name-column \"Licence no.\" \\
     --value-column Status --value-column Expires --public --key office.key")]
-    Put(put::Args),
+    Put(Box<put::Args>),
     /// Read the latest value of a name with a proof, or prove that the name has no value (exit code 3)
     #[command(after_help = "\
 An author can read its own restricted values with --read-own. Auditors can read restricted values on
