@@ -131,6 +131,7 @@
 // | session | `session/` | the pinned ledger, and the verification of responses |
 // | | `nodes/` | connections, the choice of a node, retries and failover |
 // | | `settings` | what a session needs to know |
+// | | `outbox` | storing each entry before it is sent |
 // | | `close` | ending a session, a watch or a stream from another task |
 // | | `failed_nodes` | the nodes whose responses were false |
 // | | `age` | whether a response is recent enough |

@@ -6,13 +6,12 @@
 use std::collections::BTreeSet;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use cairn_ledger::hash::Hash;
+use cairn_ledger::hash::{self, Hash};
 use cairn_proto::v1::{self, EntryState};
 
 use crate::cause_key::SESSION_CLOSED;
 use crate::failure::Failure;
 use crate::outbox::Outbox;
-use crate::submit::entry_id;
 
 /// An outbox that remembers what one task has sent, such as a command or a call of a library.
 #[derive(Debug, Default)]
@@ -55,7 +54,7 @@ impl SentEntries {
 
 impl Outbox for SentEntries {
     fn keep(&self, entry: &v1::SignedEntry) -> Result<(), Failure> {
-        self.sent().undecided.insert(entry_id(entry));
+        self.sent().undecided.insert(hash::plain(&entry.envelope));
         Ok(())
     }
 
@@ -90,7 +89,7 @@ mod tests {
     fn an_interruption_is_a_failure_only_until_an_entry_is_sent() {
         let sent = SentEntries::default();
         let entry = v1::SignedEntry::default();
-        let id = entry_id(&entry);
+        let id = hash::plain(&entry.envelope);
         let interrupted = || sent.explain(Failure::unknown("no node responds"));
         assert!(!interrupted().is_outcome_unknown());
 
