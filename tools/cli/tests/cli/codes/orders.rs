@@ -132,7 +132,7 @@ fn an_order_is_saved_before_it_is_submitted_and_only_that_order_resumes() {
     let yellow = [&common[..], &["--status", "yellow"], &LAPSES].concat();
     let node = city.node();
     let (code, _, stderr) = stalled_order(&city, &node, &cohort, &yellow);
-    assert_eq!(code, 3, "{stderr}");
+    assert_eq!(code, 13, "{stderr}");
     assert!(
         stderr.contains("run the same command again to continue"),
         "{stderr}"
@@ -158,7 +158,7 @@ fn an_order_is_saved_before_it_is_submitted_and_only_that_order_resumes() {
     // Another approver does not change the order.
     let without = [&common[2..], &["--status", "yellow"], &LAPSES].concat();
     let (code, _, stderr) = stalled_order(&city, &node, &cohort, &without);
-    assert_eq!(code, 3, "{stderr}");
+    assert_eq!(code, 13, "{stderr}");
     let unapproved: Value = serde_json::from_slice(&fs::read(&receipt).unwrap()).unwrap();
     assert_eq!(unapproved["order_id"], saved["order_id"]);
     assert_ne!(unapproved["entry"], saved["entry"]);
@@ -291,7 +291,7 @@ fn an_order_waits_in_a_draft_for_an_office_with_its_key_elsewhere() {
         "--yes",
     ]);
     let (code, _, stderr) = stalled_order(&city, &node, &cohort, &yellow);
-    assert_eq!(code, 3, "{stderr}");
+    assert_eq!(code, 13, "{stderr}");
     let saved: Value = serde_json::from_slice(&fs::read(&receipt).unwrap()).unwrap();
     let entry = hex::decode(saved["entry"].as_str().unwrap()).unwrap();
     let entry: v1::SignedEntry = canonical::decode(&entry).unwrap();
