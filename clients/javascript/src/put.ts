@@ -176,7 +176,8 @@ class Driver {
         const performed: Promise<void> = this.#perform(request)
           .catch((error: unknown) => {
             this.#errors.push(error);
-            this.call.fail(request.ticket, !(error instanceof CairnError) || error.isOutcomeUnknown);
+            const isExpected = error instanceof CairnError;
+            this.call.fail(request.ticket, isExpected && error.retryable, !isExpected || error.isOutcomeUnknown);
           })
           .finally(() => inProgress.delete(performed));
         inProgress.add(performed);

@@ -38,4 +38,4 @@ pub use attempts::Attempts;
 pub use call::{Progress, PutCall, Ticket};
 pub use options::{Goal, Mode, Options};
 pub use report::{PutError, Refusal, Report, Row, StopCause, Stopped, Written};
-pub use request::{Freshness, Request, Response, Verdict, VersionsRequest};
+pub use request::{Freshness, Request, RequestFailure, Response, Verdict, VersionsRequest};

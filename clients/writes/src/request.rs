@@ -118,6 +118,15 @@ pub enum Response {
     Submit(Vec<Verdict>),
 }
 
+/// How a request has failed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct RequestFailure {
+    /// Whether the same request may succeed later.
+    pub is_retryable: bool,
+    /// For a submission, the result of its [`Attempts`](crate::Attempts).
+    pub may_be_recorded: bool,
+}
+
 /// What the ledger has decided about a submitted entry.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Verdict {

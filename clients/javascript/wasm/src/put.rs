@@ -243,10 +243,14 @@ impl PutCall {
     }
 
     /// Notes that a request has failed.
-    pub fn fail(&mut self, ticket: Ticket, may_be_recorded: bool) {
+    pub fn fail(&mut self, ticket: Ticket, is_retryable: bool, may_be_recorded: bool) {
+        let failure = cairn_writes::RequestFailure {
+            is_retryable,
+            may_be_recorded,
+        };
         self.reads.remove(&ticket);
         self.machine
-            .with_dependent_mut(|_, machine| machine.fail(ticket, may_be_recorded));
+            .with_dependent_mut(|_, machine| machine.fail(ticket, failure));
     }
 
     /// The result of a call that has ended, as a JSON object.

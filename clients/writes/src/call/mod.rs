@@ -44,7 +44,7 @@ use self::compare::{Comparison, Explanation};
 use self::repetition::Match;
 use crate::options::{Mode, Options};
 use crate::report::{PutError, Report, Row, StopCause, Stopped};
-use crate::request::{Freshness, Request, Response};
+use crate::request::{Freshness, Request, RequestFailure, Response};
 
 /// The most names that a node proves at once. Idempotency keys depend on this number, so it must never change.
 const BATCH: usize = 1_000;
@@ -149,7 +149,7 @@ impl<'a> PutCall<'a> {
             author: Author::unknown(chain, key),
             began_ms: now_ms,
             freshness: Freshness {
-                is_current: !is_conditional || options.idempotency_key.is_some(),
+                is_current: !is_conditional,
                 ..Freshness::default()
             },
             options,
@@ -209,11 +209,22 @@ impl<'a> PutCall<'a> {
     }
 
     /// Notes that a request has failed, which stops the call. The driver still waits for the other requests, so that
-    /// their outcomes are known. `may_be_recorded` is that of the [`Attempts`](crate::Attempts) of a submission.
-    pub fn fail(&mut self, ticket: Ticket, may_be_recorded: bool) {
+    /// their outcomes are known.
+    pub fn fail(&mut self, ticket: Ticket, failure: RequestFailure) {
+        let has_idempotency_key = self.options.idempotency_key.is_some();
         match self.in_progress.remove(&ticket) {
-            Some(Task::Submit(_, entries)) => self.fail_submission(&entries, may_be_recorded),
-            _ => self.is_repetition_unknown |= self.options.idempotency_key.is_some(),
+            Some(Task::Submit(_, entries)) => {
+                self.fail_submission(&entries, failure.may_be_recorded);
+                // A refusal of this entry does not show that an earlier call has recorded nothing.
+                if has_idempotency_key && !failure.may_be_recorded && !self.freshness.is_current {
+                    return self.begin_again();
+                }
+            }
+            Some(Task::FindKeys | Task::LocateEntry(..) | Task::MatchEntry(_)) => {
+                self.is_repetition_unknown = true;
+            }
+            // A caller repeats a call until the outcome is known, so a lasting error has to end that loop.
+            _ => self.is_repetition_unknown |= has_idempotency_key && failure.is_retryable,
         }
         self.stop.get_or_insert(StopCause::Request);
     }
@@ -308,6 +319,15 @@ impl<'a> PutCall<'a> {
             _ => panic!("the response belongs to another kind of request"),
         }
         Ok(())
+    }
+
+    /// Begins an atomic call again, this time with the current state.
+    fn begin_again(&mut self) {
+        self.freshness.is_current = true;
+        self.author = Author::unknown(self.chain, self.key);
+        self.stage = Stage::Identifying;
+        self.rows.fill(Row::skipped());
+        self.queue = VecDeque::from([Task::FindSigner]);
     }
 
     /// Makes later reads cover a log of this size.

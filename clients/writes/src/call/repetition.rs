@@ -80,6 +80,11 @@ impl PutCall<'_> {
         value: Option<&Bytes>,
     ) -> Result<(), PutError> {
         let task = match value.and_then(|value| Hash::from_slice(value)) {
+            // Only the current state shows whether the entry's values have been replaced.
+            Some(_) if !self.freshness.is_current => {
+                self.begin_again();
+                return Ok(());
+            }
             Some(entry_id) => Task::LocateEntry(batch, entry_id),
             None if key_index + 1 < self.author.keys.len() => Task::FindNonce(batch, key_index + 1),
             None => return self.resume(batch),

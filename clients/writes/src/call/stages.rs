@@ -47,6 +47,14 @@ impl PutCall<'_> {
 
     fn begin_plan(&mut self) {
         self.stage = Stage::Planning;
+        // If a stale read misses an earlier call's entry, the ledger rejects the nonce. That needs a submission.
+        let submits_one_entry = self.is_atomic()
+            && matches!(self.options.goal, Goal::Record | Goal::RecordOrDraft)
+            && self.author.approver.is_none()
+            && !self.author.has_key_ended;
+        if self.options.idempotency_key.is_some() && !submits_one_entry {
+            self.freshness.is_current = true;
+        }
         match self.assumed_rows() {
             Some(rows) => {
                 self.rows = rows;

@@ -6,8 +6,8 @@ use cairn_ledger::entry::Signer;
 use cairn_ledger::verify::VerifiedValue;
 use cairn_proto::v1::{self, EntryState, WaitFor};
 use cairn_writes::{
-    Freshness, Options, PutCall, Report, Request, Response, StopCause, Stopped, Verdict,
-    VersionsRequest,
+    Freshness, Options, PutCall, Report, Request, RequestFailure, Response, StopCause, Stopped,
+    Verdict, VersionsRequest,
 };
 use futures::future::BoxFuture;
 use futures::stream::FuturesUnordered;
@@ -68,7 +68,11 @@ impl<'a> Call<'a> {
             match in_progress.next().await {
                 Some((ticket, Ok(response))) => call.receive(ticket, response),
                 Some((ticket, Err(failure))) => {
-                    call.fail(ticket, failure.is_outcome_unknown());
+                    let request_failure = RequestFailure {
+                        is_retryable: failure.is_retryable(),
+                        may_be_recorded: failure.is_outcome_unknown(),
+                    };
+                    call.fail(ticket, request_failure);
                     first_failure.get_or_insert(failure);
                 }
                 None => break,

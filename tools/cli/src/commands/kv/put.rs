@@ -142,8 +142,7 @@ impl Args {
         bar.finish();
         let mut run = decided.map_err(|failure| {
             let lacks_version = self.from.is_none() && self.if_version.is_none();
-            let is_plain = lacks_version && self.idempotency_key.is_none();
-            if is_plain && failure.cause_key() == OLD_ANSWER {
+            if lacks_version && failure.cause_key() == OLD_ANSWER {
                 let advice = "a put with --if-version needs no recent certificate";
                 return failure.map(|message| format!("{message}; {advice}"));
             }

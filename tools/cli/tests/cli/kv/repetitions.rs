@@ -217,6 +217,76 @@ fn a_put_that_reaches_no_node_has_failed_unless_it_may_be_a_repetition() {
 }
 
 #[test]
+fn a_lasting_error_fails_a_put_with_an_idempotency_key() {
+    let live = live();
+    live.node.hook(|_, _: v1::BatchGetValuesRequest| {
+        Err(error(Code::FailedPrecondition, "MEMBERS_ONLY", "a replica"))
+    });
+    let line = put_line(
+        &live,
+        &format!("{NAME} valid --public --idempotency-key order-1"),
+    );
+    let error = error_json(&live, &line, 1);
+    assert_eq!(
+        (&error["cause"], &error["retryable"]),
+        (&json!("MEMBERS_ONLY"), &json!(false))
+    );
+}
+
+#[test]
+fn without_a_quorum_a_conditional_put_with_an_idempotency_key_is_sent() {
+    let live = live();
+    live.node
+        .hook(|backend, request: v1::BatchGetValuesRequest| {
+            if !request.local {
+                return Err(error(Code::Unavailable, "READ_NOT_CONFIRMED", "no quorum"));
+            }
+            request.answer(backend)
+        });
+    live.node.hook(|_, _: v1::SubmitEntryRequest| {
+        Err(error(Code::Unavailable, "NO_QUORUM", "no quorum"))
+    });
+    let rest =
+        format!("{NAME} valid --if-version 0 --public --idempotency-key order-1 --timeout 3");
+    let error = error_json(&live, &put_line(&live, &rest), 13);
+    let sent = live
+        .node
+        .requests::<v1::SubmitEntryRequest>()
+        .remove(0)
+        .entry;
+    assert_eq!(error["entry_ids"], json!([id_of(&sent).to_string()]));
+}
+
+#[test]
+fn a_repetition_at_a_stale_node_reports_the_first_entry_even_if_its_own_is_refused() {
+    for is_refused in [false, true] {
+        let live = live();
+        let stale = Node::start(&live.node.ledger());
+        let put = public_put(NAME, "valid", Some(0));
+        let first = put_once(&live.node, HEALTH, &put, "order").unwrap();
+        live.node.change(|ledger| record(ledger, "revoked", 2));
+
+        // The node catches up when it gets the entry.
+        let mut newest = Some(live.node.ledger());
+        stale.hook(move |backend, request: v1::SubmitEntryRequest| {
+            if let Some(newest) = newest.take() {
+                backend.ledger = newest;
+            }
+            if is_refused {
+                return Err(error(Code::PermissionDenied, "SIGNER_UNKNOWN", "no author"));
+            }
+            request.answer(backend)
+        });
+        let repeated = put_once(&stale, HEALTH, &put, "order").unwrap();
+        assert_eq!(
+            (repeated.entry_id, repeated.is_new, repeated.is_replaced),
+            (first.entry_id, false, true)
+        );
+        assert_eq!(version(&stale, NAME), 2);
+    }
+}
+
+#[test]
 fn the_same_key_with_another_request_is_an_error() {
     let live = live();
     let node = &live.node;

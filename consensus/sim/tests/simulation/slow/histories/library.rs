@@ -16,7 +16,8 @@ use cairn_sim::registers::{PLAIN_AUTHOR, name_hash};
 use cairn_storage::View;
 use cairn_writes::rotation::{Found, Search};
 use cairn_writes::{
-    Attempts, Freshness, Mode, Options, PutCall, PutError, Request, Response, StopCause, Verdict,
+    Attempts, Freshness, Mode, Options, PutCall, PutError, Request, RequestFailure, Response,
+    StopCause, Verdict,
 };
 use ed25519_dalek::SigningKey;
 use tokio::time::{Instant, sleep};
@@ -83,7 +84,11 @@ impl Driver<'_> {
             match self.perform(request).await {
                 Ok(response) => call.receive(ticket, response),
                 Err(failure) => {
-                    call.fail(ticket, failure.may_be_recorded);
+                    let request_failure = RequestFailure {
+                        is_retryable: failure.reason == NO_ANSWER.reason,
+                        may_be_recorded: failure.may_be_recorded,
+                    };
+                    call.fail(ticket, request_failure);
                     first_reason.get_or_insert(failure.reason);
                 }
             }
