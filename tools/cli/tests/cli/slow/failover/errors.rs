@@ -28,7 +28,11 @@ fn an_error_about_several_nodes_has_the_cause_first_and_as_a_key() {
     let [first, of_node, of_dead] = lines[..] else {
         panic!("{stderr}");
     };
-    assert!(first.contains(": too few members (NO_QUORUM); no result within 3 s; specify other"));
+    assert!(
+        first.contains(
+            ": too few members (NO_QUORUM); no result within 3 s; the outcome is unknown"
+        )
+    );
     let expected = format!("{}: too few members (NO_QUORUM)", node.url);
     assert_eq!(of_node, expected);
     assert!(of_dead.starts_with(&format!("{}: ", dead_url())));

@@ -42,7 +42,7 @@ fn a_journal_is_not_settled_on_the_word_of_its_only_node() {
     liar.hook(|_, _: cairn_proto::v1::SubmitEntriesRequest| {
         Err(tonic::Status::unavailable("no streams"))
     });
-    let error = error_of(&liar.args(&[&sync[..], &["--timeout", "3"]].concat()), 1);
+    let error = error_of(&liar.args(&[&sync[..], &["--timeout", "3"]].concat()), 13);
     assert_eq!(error["retryable"], true, "{error}");
     assert_eq!(json(&honest.args(&sync))["recorded"], 2);
     assert_eq!(honest.ledger().header().tree_size, 3);
@@ -56,7 +56,7 @@ fn an_entry_is_not_refused_by_a_node_that_cannot_read_its_state() {
     let damaged = scene.node();
     let unreadable = || crate::fake::error(tonic::Code::Internal, "STATE_UNREADABLE", "damaged");
     damaged.hook(move |_, _: cairn_proto::v1::SubmitEntryRequest| Err(unreadable()));
-    let error = error_of(&damaged.args(&words), 1);
+    let error = error_of(&damaged.args(&words), 13);
     assert_eq!(error["retryable"], true, "{error}");
 }
 
