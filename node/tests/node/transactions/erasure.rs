@@ -50,8 +50,14 @@ impl Neighbours {
         ];
         for (index, (name, value)) in values.into_iter().enumerate() {
             let request = value_request(&author(), &format!("{name} {}", self.number));
-            let proven = get_value(cluster, cluster.operators_channel(id).await, request).await;
-            let content = proven.unwrap().latest().unwrap().content.clone();
+            // A node that is not a member yet hears from nobody, so its start takes some seconds.
+            let proven = eventually(async || {
+                let channel = cluster.operators_channel(id).await;
+                let proven = get_value(cluster, channel, request.clone()).await;
+                proven.map_err(|status| status.to_string())
+            })
+            .await;
+            let content = proven.latest().unwrap().content.clone();
             if index < erased {
                 assert!(matches!(content, Content::Erased(_)), "{content:?}");
             } else {
