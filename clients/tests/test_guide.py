@@ -108,7 +108,7 @@ class Guide(LedgerTest):
         self.assertIn(printed("rust", "use cairn_client::", REGISTERS), documentation)
 
     def test_a_register(self) -> None:
-        steps = [printed("sh", beginning, REGISTERS) for beginning in ("printf", "cairn kv get", "cairn kv list")]
+        steps = [printed("sh", beginning, REGISTERS) for beginning in ("printf", "cairn kv get licence/17", "cairn kv list")]
         self.assertRegex(self.run_program("sh", "-ec", "\n".join(steps)), 'latest value .*"suspended"')
         office = cairn.Key.read(self.folder / "office.key").public_key
         self.assertEqual(self.connect().get(office, "licence/18").version, 2)
