@@ -16,21 +16,6 @@ fn scenario(name: &str) {
 }
 
 #[test]
-fn every_flat_has_one_family_and_every_family_can_check_its_way() {
-    scenario("housing");
-}
-
-#[test]
-fn vouchers_are_drawn_in_two_tiers_and_redeemed_once() {
-    scenario("vouchers");
-}
-
-#[test]
-fn a_hundred_thousand_applicants_are_drawn_and_each_can_check() {
-    scenario("draw");
-}
-
-#[test]
 fn a_city_recognises_another_as_far_as_its_policy_says() {
     scenario("cities");
 }
@@ -105,5 +90,23 @@ mod extended {
     #[test]
     fn phones_see_an_order_given_in_a_surge_in_which_a_replica_is_killed() {
         scenario("xian");
+    }
+
+    /// Guarded by `a_housing_draw_is_computed_again_with_its_corrections_and_choices`.
+    #[test]
+    fn every_flat_has_one_family_and_every_family_can_check_its_way() {
+        scenario("housing");
+    }
+
+    /// Guarded by `the_same_seed_gives_the_same_draw_even_if_the_leader_is_killed`.
+    #[test]
+    fn a_hundred_thousand_applicants_are_drawn_and_each_can_check() {
+        scenario("draw");
+    }
+
+    /// Guarded by `of_two_counters_with_one_key_only_that_whose_entry_was_certified_hands_over`.
+    #[test]
+    fn vouchers_are_drawn_in_two_tiers_and_redeemed_once() {
+        scenario("vouchers");
     }
 }

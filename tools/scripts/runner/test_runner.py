@@ -100,7 +100,7 @@ class RunnerTest(unittest.TestCase):
         guarded = module("extended", "/// Guarded by `passes`.\n#[test]\nfn guarded() {}")
         self.use_workspace(
             node="".join(module(name, PASSES) for name in names) + guarded + module("by_hand", IGNORED),
-            library=module("faults", PASSES) + module("a::slow", PASSES) + module("needs_softhsm", IGNORED),
+            library=module("faults", PASSES) + module("a::slow", PASSES) + module("needs_softhsm", IGNORED) + guarded,
         )
         rust.compile_tests(Run(True))
         found = {name: sorted(map(str, rust.listed(f"--profile={name}"))) for name in selection.PROFILES}
@@ -110,7 +110,7 @@ class RunnerTest(unittest.TestCase):
             "slow": ["cairn-node a::slow::passes", "cairn-node needs_softhsm::ignored"],
             "faults": ["cairn-node::node faults::passes"],
             "nodes": ["cairn-node::node other::passes"],
-            "extended": ["cairn-node::node extended::guarded"],
+            "extended": ["cairn-node extended::guarded", "cairn-node::node extended::guarded"],
             "long-tests": ["cairn-node::node long::passes"],
             "by-hand": ["cairn-node::node by_hand::ignored"],
         }

@@ -29,20 +29,25 @@ const SNAPSHOT_BLOCKS: u32 = 5;
 const FIRST: [Cause; 2] = [Cause::OtherGenesis, Cause::NotFormed];
 const LAST: [Cause; 2] = [Cause::Removed, Cause::CanResume];
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
-async fn the_commands_that_doctor_prints_remove_each_cause() {
-    let mut operator = Operator::new();
-    operator.cluster.set(NODE, "auto_repair = false");
-    let snapshots = format!("snapshots = {{ every_blocks = {SNAPSHOT_BLOCKS}, log_mib = 64 }}");
-    operator.cluster.set(NODE, &snapshots);
-    operator.cluster.serve_replicas();
-    let all = Cause::all().iter().copied();
-    let between = all.filter(|cause| !FIRST.contains(cause) && !LAST.contains(cause));
-    for cause in FIRST.into_iter().chain(between).chain(LAST) {
-        eprintln!("--- {cause:?}");
-        if walk(&mut operator, cause).await && cause != Cause::OtherGenesis {
-            operator.get_receipt().await;
-            files::assert_all_are_listed(&operator.cluster.data(NODE));
+mod extended {
+    use super::*;
+
+    /// Guarded by `doctor_leads_to_recover_if_the_raft_log_is_beyond_repair`.
+    #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+    async fn the_commands_that_doctor_prints_remove_each_cause() {
+        let mut operator = Operator::new();
+        operator.cluster.set(NODE, "auto_repair = false");
+        let snapshots = format!("snapshots = {{ every_blocks = {SNAPSHOT_BLOCKS}, log_mib = 64 }}");
+        operator.cluster.set(NODE, &snapshots);
+        operator.cluster.serve_replicas();
+        let all = Cause::all().iter().copied();
+        let between = all.filter(|cause| !FIRST.contains(cause) && !LAST.contains(cause));
+        for cause in FIRST.into_iter().chain(between).chain(LAST) {
+            eprintln!("--- {cause:?}");
+            if walk(&mut operator, cause).await && cause != Cause::OtherGenesis {
+                operator.get_receipt().await;
+                files::assert_all_are_listed(&operator.cluster.data(NODE));
+            }
         }
     }
 }

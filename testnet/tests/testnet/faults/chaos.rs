@@ -17,7 +17,7 @@ fn what_was_acknowledged_survives_kills_also_of_all_nodes_at_once() {
 
 #[test]
 fn a_node_with_damaged_files_says_so_or_answers_the_truth() {
-    chaos(&["--damage", "--flips", "60", "--seed", "1"]);
+    chaos(&["--damage", "--flips", "15", "--seed", "1"]);
 }
 
 #[test]

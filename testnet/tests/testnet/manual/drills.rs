@@ -31,21 +31,28 @@ fn a_ledger_is_set_up_backed_up_and_rid_of_erased_bodies() {
 }
 
 #[test]
-fn members_and_authors_are_changed() {
-    drill("members");
-}
-
-#[test]
-fn stolen_keys_are_replaced() {
-    drill("keys");
-}
-
-#[test]
-fn a_damaged_table_is_repaired_and_a_lost_member_is_replaced() {
-    drill("disks");
-}
-
-#[test]
 fn two_of_three_schedule_an_edition_and_resume() {
     drill("resume");
+}
+
+mod extended {
+    use super::*;
+
+    /// Guarded by `one_member_is_replaced_while_another_is_down_and_a_mistake_is_taken_back`.
+    #[test]
+    fn members_and_authors_are_changed() {
+        drill("members");
+    }
+
+    /// Guarded by `a_rotation_ends_a_stolen_office_key_in_all_roles_and_no_card_brings_it_back`.
+    #[test]
+    fn stolen_keys_are_replaced() {
+        drill("keys");
+    }
+
+    /// Guarded by `an_operator_brings_a_member_back_alone_after_a_lost_disk`.
+    #[test]
+    fn a_damaged_table_is_repaired_and_a_lost_member_is_replaced() {
+        drill("disks");
+    }
 }

@@ -17,45 +17,50 @@ const SUCCESSIONS: [(u64, u64, &str); 3] = [
 const LATE: u64 = 7;
 const REGION: &str = "lakeside";
 
-#[test]
-fn the_founders_leave_and_the_ledger_goes_on() {
-    let mut rig = without_ledger();
-    rig.admits_replicas = true;
-    let founders =
-        [(1, ""), (2, ""), (3, "--author authority")].map(|(n, flags)| rig.init(n, flags));
-    rig.found(founders.into(), "");
-    let mut first_day = FirstDay::of(&mut rig);
+mod extended {
+    use super::*;
 
-    // More blocks would only make each backup slower.
-    rig.under_writes(800, |rig| {
-        for (founder, successor, authors) in SUCCESSIONS {
-            let new = rig.init(successor, &format!("--newcomer {authors}"));
-            rig.replace(founder, new);
-            first_day.learn_members(rig);
-        }
-        rig.revoke(&rig.public_key("3/authority.key"), "3/authority.key");
-        let late = rig.init(LATE, "--newcomer --author authority");
-        rig.join(late, None);
-        first_day.learn_members(rig);
-        for key in [
-            "1/office.key",
-            "2/office.key",
-            "3/office.key",
-            "3/authority.key",
-        ] {
-            for line in rig.roles_of(key) {
-                rig.is_refused_as("SIGNER_UNKNOWN", &line);
+    /// Guarded by `new_members_prove_the_original_dates_after_every_founder_has_left`.
+    #[test]
+    fn the_founders_leave_and_the_ledger_goes_on() {
+        let mut rig = without_ledger();
+        rig.admits_replicas = true;
+        let founders =
+            [(1, ""), (2, ""), (3, "--author authority")].map(|(n, flags)| rig.init(n, flags));
+        rig.found(founders.into(), "");
+        let mut first_day = FirstDay::of(&mut rig);
+
+        // More blocks would only make each backup slower.
+        rig.under_writes(800, |rig| {
+            for (founder, successor, authors) in SUCCESSIONS {
+                let new = rig.init(successor, &format!("--newcomer {authors}"));
+                rig.replace(founder, new);
+                first_day.learn_members(rig);
             }
-        }
+            rig.revoke(&rig.public_key("3/authority.key"), "3/authority.key");
+            let late = rig.init(LATE, "--newcomer --author authority");
+            rig.join(late, None);
+            first_day.learn_members(rig);
+            for key in [
+                "1/office.key",
+                "2/office.key",
+                "3/office.key",
+                "3/authority.key",
+            ] {
+                for line in rig.roles_of(key) {
+                    rig.is_refused_as("SIGNER_UNKNOWN", &line);
+                }
+            }
 
-        grant_and_revoke_a_mandate(rig);
-        erase(rig, &first_day.restricted_entry);
-        hold_a_lottery(rig);
-        rig.repair(5);
-        rig.serve(5);
-        rig.check("a new member has repaired its node");
-    });
-    first_day.still_holds(&mut rig);
+            grant_and_revoke_a_mandate(rig);
+            erase(rig, &first_day.restricted_entry);
+            hold_a_lottery(rig);
+            rig.repair(5);
+            rig.serve(5);
+            rig.check("a new member has repaired its node");
+        });
+        first_day.still_holds(&mut rig);
+    }
 }
 
 /// What was recorded on the first day, and who has followed the ledger since.

@@ -135,71 +135,76 @@ fn three_of_three_rotate_their_keys_without_a_restart_and_one_recovers_alone() {
     rig.record();
 }
 
-#[test]
-fn a_node_finds_its_keys_and_its_number_after_a_stop_a_repair_and_a_replacement() {
-    let mut rig = with_members(4);
-    rig.backup(4);
+mod extended {
+    use super::*;
 
-    // The node is stopped throughout the rotation, and later gets a state from before it.
-    propose_rotation(&rig, 4, "cosign");
-    rig.kill(4);
-    rig.ok(LAST_SIGNS);
-    // Only the other members know which of these keys would start.
-    copy_keys(&rig, "4", "old/node/keys");
-    rig.ok("member rekey 4/member.card --replace cosign --out other");
-    for (keys, is_refused) in [("new-4", false), ("other", true), ("old", false)] {
-        copy_keys(&rig, keys, "4/node/keys");
-        let said = rig.node(4, "status");
-        assert_eq!(said.contains("cannot start"), is_refused, "{keys}: {said}");
+    /// Guarded by `three_of_three_rotate_their_keys_without_a_restart_and_one_recovers_alone`.
+    #[test]
+    fn a_node_finds_its_keys_and_its_number_after_a_stop_a_repair_and_a_replacement() {
+        let mut rig = with_members(4);
+        rig.backup(4);
+
+        // The node is stopped throughout the rotation, and later gets a state from before it.
+        propose_rotation(&rig, 4, "cosign");
+        rig.kill(4);
+        rig.ok(LAST_SIGNS);
+        // Only the other members know which of these keys would start.
+        copy_keys(&rig, "4", "old/node/keys");
+        rig.ok("member rekey 4/member.card --replace cosign --out other");
+        for (keys, is_refused) in [("new-4", false), ("other", true), ("old", false)] {
+            copy_keys(&rig, keys, "4/node/keys");
+            let said = rig.node(4, "status");
+            assert_eq!(said.contains("cannot start"), is_refused, "{keys}: {said}");
+        }
+        install_next(&rig, 4);
+        rig.start(4);
+        until(SWITCHES, || rig.log(4));
+        until("200 OK", || rig.readiness(4));
+        replace_old_keys(&rig, 4);
+        rig.kill(4);
+        let repaired = rig.node(4, "repair --from backups");
+        says(&repaired, "member 4 has the ledger");
+        rig.start(4);
+        rig.kill(2);
+        rig.record();
+        rig.start(2);
+
+        // With an empty folder, it finds its number, and that it must not take part.
+        rig.wipe(4);
+        check_and_start_refuse(&rig, 4, "", "its data disk is not mounted");
+        assert!(!rig.path("4/node/data").exists());
+        // The policy forbids a recovery, and doctor knows that before and after an attempt.
+        says(&rig.node(4, "doctor"), "--replace 4");
+        says(&rig.node(4, RECOVER), "cannot return safely");
+        says(&rig.node_refuses(4, "doctor"), "--replace 4");
+        rig.wipe(4);
+
+        // Its successor has the same settings, and restores a backup before the members know it.
+        rig.ok("member rekey new-4/member.card --out new");
+        copy_keys(&rig, "new", "4/node/keys");
+        let restored = rig.node(4, "restore --from backups");
+        says(&restored, "has the ledger");
+        let early = rig.node(4, "run");
+        says(&early, "lists no member with the key");
+        rig.propose("--remove 4 --card new/member.card --no-prepare");
+        let replaced = rig.ok_after(TOO_FEW_RUN, LAST_SIGNS);
+        says(&replaced, "If the new node runs on the same machine");
+        rig.start(4);
+        until("200 OK", || rig.readiness(4));
+        assert_eq!(rig.node_json(4, "status")["raft_id"], 5);
+
+        // The node of a prepared change learns its number from the members.
+        rig.init(5, "");
+        fs::copy(rig.path("genesis.bin"), rig.path("5/node/genesis.bin")).unwrap();
+        rig.propose("--remove 2 --card 5/member.card --prepare");
+        rig.ok_after(TOO_FEW_RUN, LAST_SIGNS);
+        until("member     6", || rig.node(5, "check"));
+        rig.start(5);
+        rig.ok_after("has not caught up", ACTIVATE);
+        until(": stop it", || rig.node(2, "status"));
+        rig.kill(2);
+        // Both new nodes have to cosign.
+        rig.kill(3);
+        rig.record();
     }
-    install_next(&rig, 4);
-    rig.start(4);
-    until(SWITCHES, || rig.log(4));
-    until("200 OK", || rig.readiness(4));
-    replace_old_keys(&rig, 4);
-    rig.kill(4);
-    let repaired = rig.node(4, "repair --from backups");
-    says(&repaired, "member 4 has the ledger");
-    rig.start(4);
-    rig.kill(2);
-    rig.record();
-    rig.start(2);
-
-    // With an empty folder, it finds its number, and that it must not take part.
-    rig.wipe(4);
-    check_and_start_refuse(&rig, 4, "", "its data disk is not mounted");
-    assert!(!rig.path("4/node/data").exists());
-    // The policy forbids a recovery, and doctor knows that before and after an attempt.
-    says(&rig.node(4, "doctor"), "--replace 4");
-    says(&rig.node(4, RECOVER), "cannot return safely");
-    says(&rig.node_refuses(4, "doctor"), "--replace 4");
-    rig.wipe(4);
-
-    // Its successor has the same settings, and restores a backup before the members know it.
-    rig.ok("member rekey new-4/member.card --out new");
-    copy_keys(&rig, "new", "4/node/keys");
-    let restored = rig.node(4, "restore --from backups");
-    says(&restored, "has the ledger");
-    let early = rig.node(4, "run");
-    says(&early, "lists no member with the key");
-    rig.propose("--remove 4 --card new/member.card --no-prepare");
-    let replaced = rig.ok_after(TOO_FEW_RUN, LAST_SIGNS);
-    says(&replaced, "If the new node runs on the same machine");
-    rig.start(4);
-    until("200 OK", || rig.readiness(4));
-    assert_eq!(rig.node_json(4, "status")["raft_id"], 5);
-
-    // The node of a prepared change learns its number from the members.
-    rig.init(5, "");
-    fs::copy(rig.path("genesis.bin"), rig.path("5/node/genesis.bin")).unwrap();
-    rig.propose("--remove 2 --card 5/member.card --prepare");
-    rig.ok_after(TOO_FEW_RUN, LAST_SIGNS);
-    until("member     6", || rig.node(5, "check"));
-    rig.start(5);
-    rig.ok_after("has not caught up", ACTIVATE);
-    until(": stop it", || rig.node(2, "status"));
-    rig.kill(2);
-    // Both new nodes have to cosign.
-    rig.kill(3);
-    rig.record();
 }

@@ -114,17 +114,22 @@ fn serve_queue(delays: [Delay; 5]) {
 mod slow {
     use super::*;
 
-    #[test]
-    fn each_winner_gets_one_prize_however_late_the_answers_are() {
-        use Delay::{Closed, Ledger, Typing};
-        std::thread::scope(|scope| {
-            for delays in [
-                [Ledger(6_000), Ledger(0), Typing, Closed, Ledger(500)],
-                [Typing, Ledger(4_900), Closed, Ledger(15_000), Ledger(0)],
-                [Closed, Typing, Ledger(2_000), Ledger(7_000), Ledger(5_100)],
-            ] {
-                scope.spawn(move || serve_queue(delays));
-            }
-        });
+    mod extended {
+        use super::*;
+
+        /// Guarded by `of_two_counters_with_one_key_only_that_whose_entry_was_certified_hands_over`.
+        #[test]
+        fn each_winner_gets_one_prize_however_late_the_answers_are() {
+            use Delay::{Closed, Ledger, Typing};
+            std::thread::scope(|scope| {
+                for delays in [
+                    [Ledger(6_000), Ledger(0), Typing, Closed, Ledger(500)],
+                    [Typing, Ledger(4_900), Closed, Ledger(15_000), Ledger(0)],
+                    [Closed, Typing, Ledger(2_000), Ledger(7_000), Ledger(5_100)],
+                ] {
+                    scope.spawn(move || serve_queue(delays));
+                }
+            });
+        }
     }
 }

@@ -296,27 +296,32 @@ fn walk(seed: u64) -> Vec<String> {
     walk.log
 }
 
-#[test]
-fn a_locked_roster_is_the_last_list_or_a_task_names_the_difference() {
-    if let Ok(seeds) = std::env::var("CAIRN_TEST_SEED") {
-        for seed in seeds.split(',') {
-            println!("{}", walk(seed.parse().unwrap()).join(", "));
+mod extended {
+    use super::*;
+
+    /// Guarded by `a_lock_that_is_recorded_anyway_gives_the_registrar_a_task_that_names_who_is_left_out`.
+    #[test]
+    fn a_locked_roster_is_the_last_list_or_a_task_names_the_difference() {
+        if let Ok(seeds) = std::env::var("CAIRN_TEST_SEED") {
+            for seed in seeds.split(',') {
+                println!("{}", walk(seed.parse().unwrap()).join(", "));
+            }
+            return;
         }
-        return;
-    }
-    let walks = SEEDS.map(|seed| std::thread::spawn(move || walk(seed)));
-    let logs = walks.map(std::thread::JoinHandle::join).map(Result::unwrap);
-    let seen: BTreeSet<&str> = logs.iter().flatten().map(String::as_str).collect();
-    for expected in [
-        "Discard",
-        "Proceed",
-        "Withdraw",
-        "refused",
-        "differs",
-        "agrees after a removal",
-        "locked as confirmed",
-        "named by a task",
-    ] {
-        assert!(seen.contains(expected), "no seed has {expected}: {logs:?}");
+        let walks = SEEDS.map(|seed| std::thread::spawn(move || walk(seed)));
+        let logs = walks.map(std::thread::JoinHandle::join).map(Result::unwrap);
+        let seen: BTreeSet<&str> = logs.iter().flatten().map(String::as_str).collect();
+        for expected in [
+            "Discard",
+            "Proceed",
+            "Withdraw",
+            "refused",
+            "differs",
+            "agrees after a removal",
+            "locked as confirmed",
+            "named by a task",
+        ] {
+            assert!(seen.contains(expected), "no seed has {expected}: {logs:?}");
+        }
     }
 }

@@ -513,39 +513,44 @@ fn to_the_end(walk: &mut Walk, most_branches: usize) -> Vec<String> {
     walk.taken.clone()
 }
 
-#[test]
-fn in_every_state_that_is_not_final_a_desk_offers_a_step_that_leads_on() {
-    if let Ok(seed) = std::env::var("CAIRN_TEST_SEED") {
-        for seed in seed.split(',') {
-            println!("{}", walk(seed.parse().unwrap()).join(", "));
+mod extended {
+    use super::*;
+
+    /// Guarded by `a_lottery_ends_and_records_nothing_twice_if_every_submission_meets_a_fault`.
+    #[test]
+    fn in_every_state_that_is_not_final_a_desk_offers_a_step_that_leads_on() {
+        if let Ok(seed) = std::env::var("CAIRN_TEST_SEED") {
+            for seed in seed.split(',') {
+                println!("{}", walk(seed.parse().unwrap()).join(", "));
+            }
+            return;
         }
-        return;
+        let walks = SEEDS.map(|seed| std::thread::spawn(move || walk(seed)));
+        let walks = walks.map(std::thread::JoinHandle::join);
+        let walks = walks.map(Result::unwrap);
+        let taken: BTreeSet<&str> = walks.iter().flatten().map(String::as_str).collect();
+        let branches = [
+            "correct",
+            "correct again",
+            "recheck",
+            "draw",
+            "object",
+            "object whole",
+            "rule upheld",
+            "rule dismissed",
+            "void",
+            "promote",
+            "remove",
+            "choice unit",
+            "choice 2",
+            "choice 3",
+        ];
+        let missed: Vec<&str> = branches
+            .into_iter()
+            .filter(|it| !taken.contains(*it))
+            .collect();
+        assert!(missed.is_empty(), "no seed takes {missed:?}: {walks:?}");
     }
-    let walks = SEEDS.map(|seed| std::thread::spawn(move || walk(seed)));
-    let walks = walks.map(std::thread::JoinHandle::join);
-    let walks = walks.map(Result::unwrap);
-    let taken: BTreeSet<&str> = walks.iter().flatten().map(String::as_str).collect();
-    let branches = [
-        "correct",
-        "correct again",
-        "recheck",
-        "draw",
-        "object",
-        "object whole",
-        "rule upheld",
-        "rule dismissed",
-        "void",
-        "promote",
-        "remove",
-        "choice unit",
-        "choice 2",
-        "choice 3",
-    ];
-    let missed: Vec<&str> = branches
-        .into_iter()
-        .filter(|it| !taken.contains(*it))
-        .collect();
-    assert!(missed.is_empty(), "no seed takes {missed:?}: {walks:?}");
 }
 
 #[test]

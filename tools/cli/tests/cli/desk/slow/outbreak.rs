@@ -417,43 +417,48 @@ fn a_correction_whose_draft_has_expired_is_due_again() {
     }
 }
 
-#[test]
-fn whenever_a_code_differs_from_the_model_a_due_task_names_the_person_and_restores_it() {
-    if !has_own_clock() {
-        return;
-    }
-    let (days, person) = (select(vec![2, 3, 5, 9]), 0..2_usize);
-    // Somebody who has a code is on every list.
-    let list =
-        (person.clone(), subsequence(vec![0, 1, 2], 0..=3)).prop_map(|(first, mut others)| {
-            others.retain(|it| *it != first);
-            [vec![first], others].concat()
+mod extended {
+    use super::*;
+
+    /// Guarded by `quarantine_ends_with_a_pass_and_an_appeal_against_red_leaves_yellow`.
+    #[test]
+    fn whenever_a_code_differs_from_the_model_a_due_task_names_the_person_and_restores_it() {
+        if !has_own_clock() {
+            return;
+        }
+        let (days, person) = (select(vec![2, 3, 5, 9]), 0..2_usize);
+        // Somebody who has a code is on every list.
+        let list =
+            (person.clone(), subsequence(vec![0, 1, 2], 0..=3)).prop_map(|(first, mut others)| {
+                others.retain(|it| *it != first);
+                [vec![first], others].concat()
+            });
+        let step = prop_oneof![
+            1 => (2..=4_usize).prop_map(Step::Issue),
+            7 => (select(vec![Yellow, Red]), days.clone(), list).prop_map(|(status, days, list)| Step::Order(status, days, list)),
+            1 => person.clone().prop_map(Step::Clear),
+            3 => (select(vec![Green, Yellow, Red, Red]), days, person.clone()).prop_map(|(status, days, at)| Step::Elsewhere(status, days, at)),
+            3 => person.clone().prop_map(Step::Appeal),
+            2 => person.prop_map(Step::CheckIn),
+            2 => Just(Step::Renew),
+            5 => (1..=3_u64).prop_map(Step::Days),
+        ];
+        let steps = prop::collection::vec((step, prop::bool::weighted(0.7)), 10..=18);
+        let cases = (
+            select(vec![FREE_REGION, FREE_REGION, REGION]),
+            select(vec![(Yellow, Green), (Red, Yellow)]),
+            steps,
+        );
+        let config = Config {
+            cases: env::var("PROPTEST_CASES").map_or(8, |it| it.parse().unwrap()),
+            max_shrink_iters: 30,
+            failure_persistence: None,
+            ..Config::default()
+        };
+        let played = TestRunner::new(config).run(&cases, |(region, release, steps)| {
+            play(region, release, &steps);
+            Ok(())
         });
-    let step = prop_oneof![
-        1 => (2..=4_usize).prop_map(Step::Issue),
-        7 => (select(vec![Yellow, Red]), days.clone(), list).prop_map(|(status, days, list)| Step::Order(status, days, list)),
-        1 => person.clone().prop_map(Step::Clear),
-        3 => (select(vec![Green, Yellow, Red, Red]), days, person.clone()).prop_map(|(status, days, at)| Step::Elsewhere(status, days, at)),
-        3 => person.clone().prop_map(Step::Appeal),
-        2 => person.prop_map(Step::CheckIn),
-        2 => Just(Step::Renew),
-        5 => (1..=3_u64).prop_map(Step::Days),
-    ];
-    let steps = prop::collection::vec((step, prop::bool::weighted(0.7)), 10..=18);
-    let cases = (
-        select(vec![FREE_REGION, FREE_REGION, REGION]),
-        select(vec![(Yellow, Green), (Red, Yellow)]),
-        steps,
-    );
-    let config = Config {
-        cases: env::var("PROPTEST_CASES").map_or(8, |it| it.parse().unwrap()),
-        max_shrink_iters: 30,
-        failure_persistence: None,
-        ..Config::default()
-    };
-    let played = TestRunner::new(config).run(&cases, |(region, release, steps)| {
-        play(region, release, &steps);
-        Ok(())
-    });
-    played.unwrap();
+        played.unwrap();
+    }
 }
