@@ -130,6 +130,9 @@ pub fn wants_checksums(error: &str) -> bool {
 pub fn advice(error: &str) -> &'static str {
     if error.contains("timed out") {
         "; if the store or the connection to it is slow, allow more time for one request, such as AWS_TIMEOUT=1h"
+    } else if error.contains("InvalidObjectState") {
+        "; the bucket has moved the file to an archive storage class. To use the file, restore it with the store's own \
+         tools"
     } else if rejects(error) {
         "; check the credentials and the bucket. Some stores address a bucket only by host name, as BUCKET.HOST. In \
          that case DNS must resolve that name, and AWS_ENDPOINT_URL must not contain an IP address"

@@ -10,7 +10,7 @@
 //! - `behind`: whether the ledger may have blocks that a backup lacks.
 //! - `location`: checks that a backup is not lost together with the ledger.
 //! - `upload`: checks and copies the files; `retention`: deletes old backups.
-//! - `versions`: whether a bucket keeps deleted backups, by its `bucket_settings`.
+//! - `versions`: whether a bucket keeps backups and deleted ones, by its `bucket_settings` and `lifecycle` rules.
 //! - `history`: which backups a disaster recovery has abandoned; `source`: chooses a backup.
 //! - `verify`: lists and verifies backups.
 //! - `restore`: restores a backup; `repair`: repairs a node, with a backup or without.
@@ -23,6 +23,7 @@ mod bucket_settings;
 mod entries;
 mod file_copy;
 mod history;
+mod lifecycle;
 mod location;
 mod manifest;
 mod names;
@@ -64,6 +65,7 @@ use self::retention::Retention;
 pub use self::source::{Source, consequences};
 use self::store::Store;
 pub use self::uncertified::{UncertifiedArgs, uncertified};
+use self::upload::Reuse;
 pub use self::verify::show;
 pub use self::versions::exit_code;
 use super::admin_client::AdminClient;
@@ -147,7 +149,14 @@ async fn make_backup(
     let mut manifest = Manifest::new(&chain.id, member, height, SystemClock.now_ms());
     manifest.certificate = hex::encode(certificate.encode_to_vec());
     let epochs = open_staged(chain, &staged.0, &certificate).map_err(unusable_state)?;
-    let files = upload::upload(store, member, &staged.0, &last_runs::damaged(&config.data)).await?;
+    let files_are_kept = versions::check_files_are_kept(store, member).await;
+    let reuse = match files_are_kept {
+        Ok(()) => Reuse::Tables {
+            suspect: last_runs::damaged(&config.data),
+        },
+        Err(_) => Reuse::Nothing,
+    };
+    let files = upload::upload(store, member, &staged.0, &reuse).await?;
     if let Some(version) = version {
         put_back::record_hashes(&version, &staged.0, &files)?;
     }
@@ -207,7 +216,8 @@ async fn make_backup(
             verified.map(|run| run.height),
             &config.data,
         )
-        .await
+        .await?;
+    Ok(files_are_kept?)
 }
 
 /// Opens the staged state as a restore would, and returns its members.

@@ -103,7 +103,9 @@ impl Retention {
         log::print(match &expiry {
             Ok(None) => format!("removed    {pruned}"),
             Ok(Some(days)) => {
-                format!("removed    {pruned}; the bucket keeps their versions for {days} more days")
+                format!(
+                    "removed    {pruned}; the bucket keeps their versions for at least {days} more days"
+                )
             }
             Err(_) => format!("hidden     {pruned}"),
         });

@@ -28,12 +28,20 @@ pub struct Uploaded {
     pub unread_bytes: u64,
 }
 
-/// Stores the files in `folder`. Those with a hash in `suspect` are not reused without being read.
+/// What a backup may take from earlier backups.
+pub enum Reuse {
+    /// The tables with a hash in `suspect` are always read first.
+    Tables { suspect: BTreeSet<String> },
+    /// The store may soon delete or archive what it has. A new copy starts that period again.
+    Nothing,
+}
+
+/// Stores the files in `folder`.
 pub async fn upload(
     store: &mut Store,
     member: u64,
     folder: &Path,
-    suspect: &BTreeSet<String>,
+    reuse: &Reuse,
 ) -> anyhow::Result<Uploaded> {
     let before = store
         .backups(Some(member))
@@ -41,13 +49,30 @@ pub async fn upload(
         .backups
         .into_iter()
         .flat_map(|it| it.files);
-    let (mut reused, mut new) = files_in(folder, before, &store.files(member).await?)?;
-    let to_read = take_sample(&mut reused, suspect, MAX_REREAD_BYTES);
-    let unread_bytes = bytes(&reused);
+    let (mut unread, mut new) = files_in(folder, before, &store.files(member).await?)?;
+    let mut to_read = Vec::new();
+    match reuse {
+        Reuse::Tables { suspect } => to_read = take_sample(&mut unread, suspect, MAX_REREAD_BYTES),
+        Reuse::Nothing => new.append(&mut unread),
+    }
     let bar = progress("reading", bytes(&to_read));
-    for file in to_read {
+    let mut reused = Vec::new();
+    while let Some(file) = to_read.pop() {
         let path = folder.join(&file.name);
-        if !store.get_file(member, &file, None, &bar).await? {
+        let is_intact = match store.get_file(member, &file, None, &bar).await {
+            Ok(is_intact) => is_intact,
+            // The cause, such as an archive storage class, probably affects the other files too.
+            Err(error) => {
+                log::print_warning(&format!(
+                    "the files of earlier backups are copied again: {error:#}"
+                ));
+                new.push(file);
+                new.append(&mut to_read);
+                new.append(&mut unread);
+                break;
+            }
+        };
+        if !is_intact {
             log::print_warning(&format!(
                 "{} is damaged, and is copied again",
                 store.place_of(member, &file)
@@ -67,6 +92,8 @@ pub async fn upload(
         reused.push(file);
     }
     bar.finish_and_clear();
+    let unread_bytes = bytes(&unread);
+    reused.append(&mut unread);
     let mut copied = copy(store, member, folder, new.clone()).await;
     if let Err(error) = &copied
         && let Some(with_checksums) = store.with_checksums(error).await?
@@ -188,6 +215,9 @@ mod tests {
     use super::*;
 
     const CHAIN: Hash = Hash([7; 32]);
+    const REUSE: Reuse = Reuse::Tables {
+        suspect: BTreeSet::new(),
+    };
 
     /// Makes a state of one table in `root`, without a file of hashes. Returns the state, and a link to the table in
     /// a folder of its own, as a backup stages it.
@@ -237,7 +267,7 @@ mod tests {
         let (version, table) = staged_table(root.path());
         let staged = table.parent().unwrap();
         let mut store = backup_of_0_1_1(root.path(), &table).await;
-        let files = upload(&mut store, 1, staged, &BTreeSet::new()).await;
+        let files = upload(&mut store, 1, staged, &REUSE).await;
         let files = files.unwrap();
         assert!(files.copied.is_empty());
         record_hashes(&version, staged, &files).unwrap();
@@ -254,7 +284,7 @@ mod tests {
         fs::write(&table, content).unwrap();
         let staged = table.parent().unwrap();
         let mut store = backup_of_0_1_1(root.path(), &table).await;
-        let files = upload(&mut store, 1, staged, &BTreeSet::new()).await;
+        let files = upload(&mut store, 1, staged, &REUSE).await;
         let error = format!("{:#}", files.map(drop).unwrap_err());
         assert!(error.contains("state is damaged"), "{error}");
     }

@@ -1,22 +1,31 @@
-//! Whether deleted backups really disappear. A bucket with versioning only hides a deleted file, with all its erased
-//! bodies, until a lifecycle rule expires that version.
+//! Whether a bucket keeps the backups, and whether deleted backups really disappear.
+//!
+//! A rule that expires or archives old objects hits the files that new backups reuse. A bucket with versioning only
+//! hides a deleted file, with all its erased bodies, until a lifecycle rule expires that version.
 
 use std::process::ExitCode;
 
-use super::bucket_settings::{self, Lifecycle, ReadError};
+use super::bucket_settings::{self, ReadError};
 use super::manifest::Manifest;
 use super::store::Store;
+use crate::log;
 
 /// `EX_CONFIG` of sysexits.h. The package's backup job is not retried after it.
 const EXIT_NEEDS_RULE: u8 = 78;
 
 /// The backup was made, but its bucket needs a change that no retry brings.
 #[derive(Debug, thiserror::Error)]
-pub enum VersionsStay {
+pub enum UnsuitableBucket {
+    #[error(
+        "the backup was created, but the bucket's lifecycle rule {id:?} may delete or archive the files below {prefix}. \
+         Older backups may already be incomplete, and every backup copies all files until you change the rule. Exclude \
+         that prefix from the rule, and use --keep-days to delete old backups (docs/operate/backups.md, Back up to S3)"
+    )]
+    DangerousRule { id: String, prefix: String },
     #[error(
         "the backup was created, but old backups remain, and still contain all bodies: the bucket keeps the versions \
          of deleted files for ever. Add a lifecycle rule that expires all noncurrent versions below {prefix}, without \
-         a tag, a size or a number of versions to retain (docs/operate/backups.md, Buckets with versioning)"
+         another condition or a number of versions to retain (docs/operate/backups.md, Buckets with versioning)"
     )]
     NoRule { prefix: String },
     #[error(
@@ -30,10 +39,34 @@ pub enum VersionsStay {
 
 /// The exit code of a command that has failed with this error.
 pub fn exit_code(error: &anyhow::Error) -> ExitCode {
-    if error.is::<VersionsStay>() {
+    if error.is::<UnsuitableBucket>() {
         ExitCode::from(EXIT_NEEDS_RULE)
     } else {
         ExitCode::FAILURE
+    }
+}
+
+/// Fails if a lifecycle rule endangers the stored files of `member`. Rules that cannot be read only cause a warning.
+pub async fn check_files_are_kept(store: &Store, member: u64) -> Result<(), UnsuitableBucket> {
+    let Some(bucket) = store.bucket() else {
+        return Ok(());
+    };
+    let lifecycle = match bucket_settings::lifecycle(bucket).await {
+        Ok(lifecycle) => lifecycle,
+        Err(error) => {
+            log::print_warning(&format!(
+                "it is unknown whether a lifecycle rule of the bucket deletes or archives the files of backups, because \
+                 the rules cannot be read: {error}"
+            ));
+            return Ok(());
+        }
+    };
+    match lifecycle.dangerous_rule(&store.prefix_of_files(member)) {
+        Some(id) => Err(UnsuitableBucket::DangerousRule {
+            id: id.to_owned(),
+            prefix: store.prefix(),
+        }),
+        None => Ok(()),
     }
 }
 
@@ -56,7 +89,7 @@ pub async fn expiry_days(
     if !is_versioned {
         return Ok(None);
     }
-    let lifecycle = match Lifecycle::of(bucket).await {
+    let lifecycle = match bucket_settings::lifecycle(bucket).await {
         Ok(lifecycle) => lifecycle,
         Err(ReadError::Failed(error)) => {
             return Err(error.context(
@@ -65,7 +98,7 @@ pub async fn expiry_days(
         }
         Err(error) => {
             return Ok(Some(
-                confirmed_days.ok_or(VersionsStay::UnreadableRules(error))?,
+                confirmed_days.ok_or(UnsuitableBucket::UnreadableRules(error))?,
             ));
         }
     };
@@ -73,7 +106,7 @@ pub async fn expiry_days(
     for member in members {
         let Some(days) = lifecycle.expiry_days(&store.prefix_of_files(member)) else {
             let prefix = store.prefix();
-            return Err(VersionsStay::NoRule { prefix }.into());
+            return Err(UnsuitableBucket::NoRule { prefix }.into());
         };
         longest = longest.max(days);
     }

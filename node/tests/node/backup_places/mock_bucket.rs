@@ -20,6 +20,8 @@ pub type Reply = (u16, &'static str);
 #[derive(Default)]
 pub struct Bucket {
     pub objects: BTreeMap<String, Bytes>,
+    /// The keys of the objects that cannot be read until they are written again.
+    pub archived: BTreeSet<String>,
     pub versioning: Reply,
     pub lifecycle: Reply,
     pub version_id: Option<&'static str>,
@@ -55,11 +57,15 @@ async fn respond(
         "GET" if query.contains_key("versioning") => fixed(bucket.versioning),
         "GET" if query.contains_key("lifecycle") => fixed(bucket.lifecycle),
         "GET" if key.is_empty() => (200, bucket.list(&query["prefix"]).into()),
+        "GET" if bucket.archived.contains(key) => {
+            fixed((403, "<Error><Code>InvalidObjectState</Code></Error>"))
+        }
         "GET" | "HEAD" => match bucket.objects.get(key) {
             Some(content) => (200, content.clone()),
             None => fixed((404, "")),
         },
         "PUT" => {
+            bucket.archived.remove(key);
             bucket.objects.insert(key.to_owned(), body);
             fixed((200, ""))
         }

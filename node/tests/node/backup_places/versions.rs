@@ -1,4 +1,4 @@
-//! The backup job in buckets that keep the versions of deleted files.
+//! The backup job in buckets that keep the versions of deleted files, or have lifecycle rules.
 
 use std::process::Command;
 use std::sync::{Arc, Mutex};
@@ -23,6 +23,11 @@ const RULE: Reply = (
     200,
     "<LifecycleConfiguration><Rule><Filter><Prefix>ledger/</Prefix></Filter><Status>Enabled</Status>\
      <NoncurrentVersionExpiration><NoncurrentDays>7</NoncurrentDays></NoncurrentVersionExpiration></Rule>\
+     </LifecycleConfiguration>",
+);
+const EXPIRY: Reply = (
+    200,
+    "<LifecycleConfiguration><Rule><ID>monthly</ID><Status>Enabled</Status><Expiration><Days>30</Days></Expiration></Rule>\
      </LifecycleConfiguration>",
 );
 const DENIED: Reply = (403, "<Error><Code>AccessDenied</Code></Error>");
@@ -64,7 +69,7 @@ async fn the_job_reports_backups_as_removed_only_if_their_versions_expire() {
         (NEVER, NO_RULE, None, "", 0, "removed    0 older"),
         (NEVER, DENIED, Some("v1"), "", 0, "removed    1 older"),
         (DENIED, DENIED, Some("null"), "", 0, "removed    1 older"),
-        (ENABLED, RULE, Some("v1"), "", 0, "for 7 more days"),
+        (ENABLED, RULE, Some("v1"), "", 0, "at least 7 more days"),
         (
             DENIED,
             DENIED,
@@ -73,7 +78,7 @@ async fn the_job_reports_backups_as_removed_only_if_their_versions_expire() {
             NO_RETRY,
             "set CAIRN_VERSIONS_EXPIRE_DAYS",
         ),
-        (DENIED, DENIED, Some("v1"), "3", 0, "for 3 more days"),
+        (DENIED, DENIED, Some("v1"), "3", 0, "at least 3 more days"),
         (ENABLED, BUSY, Some("v1"), "", 1, "SlowDown"),
         (
             SUSPENDED,
@@ -123,4 +128,46 @@ async fn the_job_reports_backups_as_removed_only_if_their_versions_expire() {
     // Without a flag that deletes backups, the command claims nothing about them.
     let (code, text) = run(&cluster, &endpoint, "backup --to", "").await;
     assert_eq!(code, 0, "{text}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn a_backup_reuses_no_file_that_the_bucket_expires_or_has_archived() {
+    let mut cluster = Cluster::new();
+    cluster.form().await;
+    cluster.certified(1, cluster.evidence(1)).await;
+    let bucket = Arc::new(Mutex::new(Bucket {
+        versioning: NEVER,
+        lifecycle: RULE,
+        ..Bucket::default()
+    }));
+    let endpoint = mock_bucket::serve(bucket.clone()).await;
+    let back_up = async || run(&cluster, &endpoint, "backup --keep 1 --to", "").await;
+    let verify = async || run(&cluster, &endpoint, "backups --verify --from", "").await;
+    let reuses_nothing = |text: &str| text.contains("reused     0 B");
+
+    assert_eq!(back_up().await.0, 0);
+    let (code, text) = back_up().await;
+    assert!(code == 0 && !reuses_nothing(&text), "{text}");
+
+    bucket.lock().unwrap().lifecycle = EXPIRY;
+    let (code, text) = back_up().await;
+    assert!(code == NO_RETRY && reuses_nothing(&text), "{text}");
+    assert!(text.contains("\"monthly\" may delete or archive"), "{text}");
+
+    {
+        let mut bucket = bucket.lock().unwrap();
+        bucket.lifecycle = DENIED;
+        let files = bucket.objects.keys().filter(|key| key.contains("/files/"));
+        bucket.archived = files.cloned().collect();
+    }
+    let (code, text) = verify().await;
+    assert!(
+        code != 0 && text.contains("archive storage class"),
+        "{text}"
+    );
+    let (code, text) = back_up().await;
+    assert!(code == 0 && reuses_nothing(&text), "{text}");
+    assert!(!text.contains("credentials"), "{text}");
+    let (_, text) = verify().await;
+    assert!(text.contains("is intact"), "{text}");
 }
