@@ -1,13 +1,15 @@
 //! `cairn-node purge-erased`: asks the running node to finish its erasures now, and waits for that.
 
+use std::path::Path;
 use std::time::{Duration, Instant};
 
-use anyhow::bail;
-use cairn_files::volume::contents;
+use anyhow::{bail, ensure};
+use cairn_files::shell::quoted_path;
 use cairn_storage::database_versions::RESTORE_FOLDER;
 
 use super::admin_client::AdminClient;
 use crate::config::Config;
+use crate::disk::old_data;
 use crate::log;
 use crate::monitoring::standing;
 
@@ -38,13 +40,9 @@ pub async fn run(config: &Config, timeout: Duration) -> anyhow::Result<()> {
             log::print(format_args!(
                 "finished   {most} pending erasures, in {took:.1?}"
             ));
-            let except = if has_damaged_state(config)? {
-                ", except in ledger.damaged-*, which you have to delete"
-            } else {
-                ""
-            };
+            check_nothing_is_set_aside(&config.data)?;
             log::print(format_args!(
-                "the data directory no longer contains any body that was erased up to block {height}{except}; other nodes remove their own"
+                "the data directory no longer contains any body that was erased up to block {height}; other nodes remove their own"
             ));
             return Ok(());
         }
@@ -75,17 +73,16 @@ pub async fn run(config: &Config, timeout: Duration) -> anyhow::Result<()> {
     }
 }
 
-/// Whether a repair has left the state that it replaced. The node does not touch it.
-fn has_damaged_state(config: &Config) -> std::io::Result<bool> {
-    let files = [
-        contents(&config.data)?,
-        contents(&config.data.join("ledger"))?,
-    ]
-    .concat();
-    Ok(files.iter().any(|file| {
-        file.file_name()
-            .unwrap_or_default()
-            .to_string_lossy()
-            .starts_with("ledger.damaged-")
-    }))
+/// The node never changes what was set aside, because that may be the only copy of blocks that the ledger has dropped.
+fn check_nothing_is_set_aside(data: &Path) -> anyhow::Result<()> {
+    let directories = old_data::find_set_aside(data)?;
+    let names = Vec::from_iter(directories.iter().map(|path| quoted_path(path)));
+    ensure!(
+        names.is_empty(),
+        "erased bodies may still be in data that an earlier command has set aside. After a disaster recovery, that data \
+         may be the only copy of the dropped blocks. If you no longer need it, delete these directories, and run the \
+         command again: {}",
+        names.join(" ")
+    );
+    Ok(())
 }

@@ -1,4 +1,6 @@
-//! Moves data that no node may use any more into `old`, in the data folder. Nothing there is overwritten.
+//! Moves data that no node may use any more into `old`, in the data directory, and finds all data that was set aside.
+//!
+//! Nothing there is overwritten, and no erasure reaches it.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -11,8 +13,25 @@ use super::data_folder::{DataFolder, EPOCHS};
 use super::mount;
 
 const OLD: &str = "old";
-/// What stays for a new member. A disaster recovery saves uncertified entries in `left`.
-const KEPT: [&str; 5] = [OLD, "left", "lock", BACKUP_LOCK, folder_format::FILE];
+/// A disaster recovery saves uncertified entries here.
+const LEFT: &str = "left";
+/// A repair keeps the state that it replaces under this name and a number, beside `ledger` or inside it.
+pub const DAMAGED_PREFIX: &str = "ledger.damaged-";
+/// What stays for a new member.
+const KEPT: [&str; 5] = [OLD, LEFT, "lock", BACKUP_LOCK, folder_format::FILE];
+
+/// The directories in which commands have set data aside, and that still have files.
+pub fn find_set_aside(data: &Path) -> io::Result<Vec<PathBuf>> {
+    let mut found = volume::contents(data)?;
+    found.extend(volume::contents(&data.join("ledger"))?);
+    found.retain(|path| {
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        let is_set_aside = name == OLD || name == LEFT || name.starts_with(DAMAGED_PREFIX);
+        is_set_aside && volume::has_files(path)
+    });
+    found.sort();
+    Ok(found)
+}
 
 /// Moves these parts of the data folder in their order, and returns the folder `old`.
 pub fn move_parts(folder: &DataFolder, parts: &[PathBuf]) -> anyhow::Result<PathBuf> {

@@ -283,6 +283,20 @@ async fn a_member_that_the_ledger_needs_is_not_kept_waiting_for_an_erasure() {
     wait_until_pending(&cluster, leader, 1).await;
     cluster.start(away).await;
     cluster.certified(away, erasure).await;
+
+    // No erasure reaches what a repair, a new member number or a disaster recovery has set aside.
+    for name in ["old", "left", "ledger.damaged-1", "ledger/ledger.damaged-2"] {
+        let copy = cluster.data(away).join(name).join("copy");
+        std::fs::create_dir(copy.parent().unwrap()).unwrap();
+        std::fs::write(&copy, &secret.entry.body).unwrap();
+        let (code, text) = cluster.run("purge-erased", away, &[]).await;
+        assert!(text.trim_end().ends_with(name), "{text}");
+        assert!(
+            code == Some(1) && !text.contains("no longer contains"),
+            "{text}"
+        );
+        std::fs::remove_file(copy).unwrap();
+    }
     cluster.run_ok("purge-erased", away, &[]).await;
     secret.assert_gone_from(&cluster.data(away));
 }

@@ -28,6 +28,7 @@ use super::{TempFolder, put_back};
 use crate::commands::fsck;
 use crate::config::{Config, setup};
 use crate::disk::data_folder::{self, DataFolder};
+use crate::disk::old_data::DAMAGED_PREFIX;
 use crate::disk::{backup_lock, damage, mount};
 use crate::monitoring::deployment::Deployment;
 use crate::monitoring::last_fault;
@@ -289,7 +290,7 @@ fn replace_state(part: &TempFolder, folder: &DataFolder) -> anyhow::Result<()> {
 #[expect(clippy::disallowed_methods, reason = "the data folder is locked")]
 fn set_aside(folder: &DataFolder) -> anyhow::Result<PathBuf> {
     let ledger = folder.path().join("ledger");
-    let names = (1..u32::MAX).map(|n| format!("ledger.damaged-{n}"));
+    let names = (1..u32::MAX).map(|n| format!("{DAMAGED_PREFIX}{n}"));
     let (beside, inside) = names
         .map(|name| (folder.path().join(&name), ledger.join(name)))
         .find(|(beside, inside)| !beside.exists() && !inside.exists())

@@ -138,7 +138,10 @@ fn interrupt(rig: &Operator, machine: u64, height: u64) -> &'static str {
         );
     }
     rig.is_restorable(machine, BACKUPS, height);
-    rig.node_ok(machine, "purge-erased");
+    // Earlier steps may have set data aside, which an operator has to delete.
+    if let Err(error) = rig.try_node(machine, "purge-erased") {
+        assert!(error.contains("has set aside"), "{error}");
+    }
     assert!(
         !data.join("restoring").exists(),
         "a copy of a backup outlives purge-erased"
