@@ -59,8 +59,7 @@ pub fn run(flags: Flags, output: Output) -> anyhow::Result<()> {
     }
     let remedy = |cause| Remedy::of(cause, &deployment, config.as_ref().ok());
     let checks = report.checks.iter();
-    // Starting a stopped node comes before the advice for any other warning.
-    let can_wait = |it: &Check| it.result == CHECK && it.cause != Some(Cause::NotRunning);
+    let can_wait = |check: &Check| check.result == CHECK;
     let causes = checks
         .clone()
         .filter_map(|it| Some((can_wait(it), it.cause?)));
@@ -135,7 +134,7 @@ impl Report {
         }
     }
 
-    /// Adds the check of a node that does not answer. One that was only stopped is in order.
+    /// Adds the check of a node that does not answer.
     fn silent_node(&mut self, config: &Config, remark: &str) {
         let (mut cause, mut text) = diagnosis::of_silent_node(config);
         if cause == Cause::DataUnknown {
@@ -149,10 +148,9 @@ impl Report {
             text = format!("{text}; {reason}");
         }
         if cause == Cause::NotRunning {
-            self.add(CHECK, "node", text + remark, Some(cause));
-        } else {
-            self.add(WRONG, "node", text, Some(cause));
+            text += remark;
         }
+        self.add(WRONG, "node", text, Some(cause));
     }
 }
 

@@ -110,8 +110,8 @@ enum Command {
     },
     /// Diagnose problems with the node and its machine, and print how to fix them
     #[command(
-        after_help = "Changes nothing, and works whether or not the node is running.\n\n  cairn-node doctor --config \
-                      node.toml"
+        after_help = "Changes nothing. If the node is not running, the command performs the other checks, and fails.\n\n  \
+                      cairn-node doctor --config node.toml"
     )]
     Doctor {
         #[command(flatten)]

@@ -341,7 +341,7 @@ mod cluster {
         assert_eq!(text.matches("WRONG  member").count(), 1, "{text}");
         let (_, text) = cluster.run("doctor", leader, &[]).await;
         assert!(
-            text.contains("check  node         is not running"),
+            text.contains("WRONG  node         is not running"),
             "{text}"
         );
         assert_eq!(text.matches("ok     member").count(), 3, "{text}");

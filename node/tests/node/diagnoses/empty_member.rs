@@ -45,7 +45,7 @@ async fn doctor_advises_the_start_of_an_empty_member_only_if_the_others_know_tha
     operator.cluster.start(3).await;
     let (node, next) = diagnosis(&operator, Cause::NotRunning).await;
     assert!(
-        node["result"] == "check" && next.iter().any(is_start),
+        node["result"] == "wrong" && next.iter().any(is_start),
         "{node}"
     );
     operator.cluster.form().await;

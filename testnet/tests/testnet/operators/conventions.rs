@@ -114,6 +114,9 @@ fn status_and_doctor_print_json_whether_the_node_runs_or_not() {
     assert!(rig.try_node(2, "status").is_err());
     rig.node_ok(2, "status --alive");
     assert!(rig.try_node(3, "status --alive").is_err());
+    let stopped = rig.node_json(3, "doctor");
+    assert_eq!(stopped["healthy"], false, "{stopped}");
+    assert_eq!(stopped["cause"], "not-running", "{stopped}");
     let doctor = rig.node_json(2, "doctor");
     let mut checks = doctor["checks"].as_array().unwrap().iter();
     assert!(
