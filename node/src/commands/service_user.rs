@@ -206,9 +206,10 @@ pub fn is_controlled_by_root(path: &Path) -> bool {
         return false;
     };
     let is_roots = |file: Metadata| {
-        let others = if file.gid() == 0 { 0o002 } else { 0o022 };
+        // Under an ACL, the group's bits also cover named users, so they count even if the group is root.
+        let only_owner_writes = file.mode() & 0o022 == 0;
         let is_sticky = file.mode() & 0o1000 != 0;
-        file.uid() == 0 && (file.is_symlink() || is_sticky || file.mode() & others == 0)
+        file.uid() == 0 && (file.is_symlink() || is_sticky || only_owner_writes)
     };
     let resolved = path.ancestors().find_map(|above| above.canonicalize().ok());
     let paths = iter::once(path.as_path()).chain(resolved.as_deref());
@@ -227,4 +228,20 @@ pub fn create_public_folder(path: &Path) -> io::Result<()> {
         fs::set_permissions(folder, Permissions::from_mode(0o755))?;
     }
     Ok(())
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_file_that_its_group_can_write_is_not_controlled_by_root() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        let is_owned_by_root = file.as_file().metadata().unwrap().uid() == 0;
+        for (mode, expected) in [(0o644, is_owned_by_root), (0o664, false), (0o646, false)] {
+            fs::set_permissions(&file, Permissions::from_mode(mode)).unwrap();
+            assert_eq!(is_controlled_by_root(file.path()), expected, "{mode:o}");
+        }
+    }
 }
