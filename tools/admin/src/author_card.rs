@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use cairn_client::failure::Failure;
 use cairn_client::json::words::role_word;
-use cairn_client::key_file::{self, Purpose};
+use cairn_client::key_file::{self, Passphrases, Purpose};
 use cairn_client::session::Session;
 use cairn_client::sign::check_format;
 use cairn_client::text::fingerprint;
@@ -36,6 +36,7 @@ pub fn create(
     role: Role,
     existing_key: Option<&Path>,
     out: &Path,
+    passphrases: Option<&Passphrases<'_>>,
 ) -> Result<Created, Failure> {
     let existing = existing_key.map(key_file::author).transpose()?;
     create_empty(out, out)?;
@@ -43,7 +44,7 @@ pub fn create(
     let signer = match existing {
         Some(signer) => signer,
         None => {
-            key_file::create(Purpose::Author, &key)?;
+            key_file::create_protected(Purpose::Author, &key, passphrases)?;
             key_file::author(&key)?
         }
     };

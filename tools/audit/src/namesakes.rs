@@ -118,6 +118,17 @@ pub async fn is_taken(session: &Session, name: &str, role: Role) -> Result<bool,
     Ok(!candidates(session, name, role).await?.is_empty())
 }
 
+/// Whether this name can mean the `author`.
+pub async fn is_called(session: &Session, author: &AuthorKey, name: &str) -> Result<bool, Failure> {
+    match author {
+        AuthorKey::Name(own) => Ok(is_same_name(own, name)),
+        AuthorKey::Id(own) => {
+            let named = candidates(session, name, Role::Unspecified).await?;
+            Ok(named.iter().any(|one| id(one) == *own))
+        }
+    }
+}
+
 #[expect(clippy::disallowed_methods, reason = "the callers look for namesakes")]
 async fn first_match(session: &Session, author: &AuthorKey, role: Role) -> Result<Hash, Failure> {
     author.id(session, role).await

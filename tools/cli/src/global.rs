@@ -1,5 +1,6 @@
 //! Flags that every command accepts: which nodes to ask, which ledger to trust, how to print.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,7 +13,8 @@ use cairn_client::session::read_genesis;
 use cairn_client::settings::{MAX_TIMEOUT, Settings, Tls};
 use cairn_client::text;
 use cairn_ledger::hash::Hash;
-use clap::{Args, ValueEnum};
+use clap::parser::ValueSource;
+use clap::{ArgMatches, Args, ValueEnum};
 
 use crate::exit::Failure;
 use crate::profile::Defaults;
@@ -82,6 +84,9 @@ pub struct Global {
     /// What the command took from the profile.
     #[arg(skip)]
     pub defaults: Defaults,
+    /// The global flags that the user typed on the command line, such as `max-age`.
+    #[arg(skip)]
+    typed: BTreeSet<String>,
     /// Fail if there is no response within this time
     #[arg(
         long,
@@ -122,7 +127,8 @@ pub struct Global {
     #[arg(short, long, global = true, value_enum, default_value_t = Format::Table)]
     pub output: Format,
     /// Read the passphrase or PIN of the keys from the first line of this file, instead of prompting for it.
-    /// An additional line of the form KEYFILE=PASSPHRASE applies to that key only
+    /// An additional line of the form KEYFILE=PASSPHRASE applies to that key only. New keys get that
+    /// passphrase, except the keys of a node
     #[arg(
         long,
         global = true,
@@ -176,6 +182,21 @@ pub fn seconds(text: &str) -> Result<Duration, String> {
 }
 
 impl Global {
+    /// Remembers which flags came from the command line, and not from the profile or the environment.
+    pub fn set_sources(&mut self, matches: &ArgMatches, defaults: Defaults) {
+        let ids = matches.ids().map(|id| id.as_str());
+        let given = ids.filter(|id| matches.value_source(id) == Some(ValueSource::CommandLine));
+        let flags = given.map(|id| id.replace('_', "-"));
+        self.typed = flags.filter(|flag| !defaults.has(flag)).collect();
+        self.defaults = defaults;
+    }
+
+    /// Whether the user typed this global flag for this command. A value from the profile or the environment is meant
+    /// for all commands, so it may not fit this one.
+    pub fn is_typed(&self, flag: &str) -> bool {
+        self.typed.contains(flag)
+    }
+
     /// Separates nodes that were typed with full-width commas or with blanks after the commas.
     pub fn split_nodes(&mut self) {
         let node = |named: &str| Ok(named.to_owned());

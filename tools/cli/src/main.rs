@@ -86,7 +86,7 @@ fn main() -> ExitCode {
         subject,
     } = cli.unwrap_or_else(|error| error.exit());
     global.split_nodes();
-    global.defaults = defaults;
+    global.set_sources(&matches, defaults);
     global.accepts_any_age = age::is_exempt(&command_name(&matches));
     global.has_nodes = !global.replicas.is_empty()
         || matches.value_source("nodes") != Some(ValueSource::DefaultValue);

@@ -8,10 +8,11 @@ use std::path::Path;
 
 use cairn_client::cause::Cause;
 use cairn_client::file;
-use cairn_client::key_file::{self, KeyFile};
+use cairn_client::key_file::{self, KeyFile, Passphrases};
 use zeroize::Zeroizing;
 
 use crate::exit::Failure;
+use crate::global::Global;
 
 /// The passphrase or PIN of the key in the file `key`.
 pub fn of(key: &Path, from: Option<&Path>) -> Result<Zeroizing<String>, Failure> {
@@ -38,25 +39,34 @@ pub fn advise(failure: Failure, from: Option<&Path>) -> Failure {
     }
 }
 
-/// A passphrase for a new key in the file `key`, which is typed twice.
-pub fn new(key: &Path, from: Option<&Path>) -> Result<Zeroizing<String>, Failure> {
-    let passphrase = match from {
-        Some(file) => read(file, key)?,
-        None => {
-            let first = ask("New passphrase: ")?;
-            if ask("Repeat the passphrase: ")? != first {
-                let message = "the two passphrases differ; no key was created";
-                return Err(Failure::failed(message.to_owned()));
-            }
-            first
-        }
+/// The passphrases for new keys, if the user has specified a passphrase file.
+///
+/// The file is read at once, so that a command fails before it creates the first of several keys.
+pub fn for_new_keys(global: &Global) -> Result<Option<Box<Passphrases<'static>>>, Failure> {
+    let Some(path) = &global.passphrase_file else {
+        return Ok(None);
     };
-    match passphrase.is_empty() {
-        true => Err(Failure::failed(
-            "the passphrase is empty; no key was created",
-        )),
-        false => Ok(passphrase),
+    let text = Zeroizing::new(file::read_text(path)?);
+    not_empty(text.lines().next().unwrap_or_default())?;
+    Ok(Some(Box::new(move |key| not_empty(line_for(&text, key)))))
+}
+
+/// Asks twice for the passphrase of a new key.
+pub fn ask_for_new() -> Result<Zeroizing<String>, Failure> {
+    let passphrase = ask("New passphrase: ")?;
+    if ask("Repeat the passphrase: ")? != passphrase {
+        let message = "the two passphrases differ; no key was created";
+        return Err(Failure::failed(message));
     }
+    not_empty(&passphrase)
+}
+
+fn not_empty(passphrase: &str) -> Result<Zeroizing<String>, Failure> {
+    if passphrase.is_empty() {
+        let message = "the passphrase is empty, so the key was not created";
+        return Err(Failure::failed(message));
+    }
+    Ok(Zeroizing::new(passphrase.to_owned()))
 }
 
 fn read(path: &Path, key: &Path) -> Result<Zeroizing<String>, Failure> {

@@ -25,10 +25,10 @@ use token::Token;
 
 pub use cairn_keys::{KeyFile, Purpose, Secret, TokenKey};
 
-/// Asks for the passphrase of the key in a file.
-type Prompt = Box<dyn Fn(&Path) -> Result<Zeroizing<String>, Failure> + Send + Sync>;
+/// Returns the passphrase of the key in a file.
+pub type Passphrases<'a> = dyn Fn(&Path) -> Result<Zeroizing<String>, Failure> + Send + Sync + 'a;
 
-static PROMPT: OnceLock<Prompt> = OnceLock::new();
+static PROMPT: OnceLock<Box<Passphrases<'static>>> = OnceLock::new();
 
 /// Sets the function with which this process prompts for passphrases. Only the first call has an effect.
 pub fn ask_with(ask: impl Fn(&Path) -> Result<Zeroizing<String>, Failure> + Send + Sync + 'static) {
@@ -54,6 +54,24 @@ pub fn create_locked(purpose: Purpose, path: &Path, passphrase: &str) -> Result<
     let written = cairn_keys::create_locked(path, &locked);
     written.map_err(|error| write_error(path, &error))?;
     Ok(secret)
+}
+
+/// Creates a key in a new file, with the passphrase from `passphrases` if there is such a source. A node's keys never get
+/// a passphrase, because nobody can type one when the node starts.
+pub fn create_protected(
+    purpose: Purpose,
+    path: &Path,
+    passphrases: Option<&Passphrases<'_>>,
+) -> Result<Secret, Failure> {
+    match passphrases.filter(|_| can_have_passphrase(purpose)) {
+        Some(passphrase_of) => create_locked(purpose, path, &passphrase_of(path)?),
+        None => create(purpose, path),
+    }
+}
+
+/// Whether a key with this purpose can be protected by a passphrase.
+pub fn can_have_passphrase(purpose: Purpose) -> bool {
+    !matches!(purpose, Purpose::Network | Purpose::Cosign)
 }
 
 fn write_error(path: &Path, error: &io::Error) -> Failure {

@@ -15,7 +15,7 @@ use cairn_client::failure::Failure;
 use cairn_client::file;
 use cairn_client::json::words::role_word;
 use cairn_client::key_file::public_part::PublicPart;
-use cairn_client::key_file::{self, Purpose};
+use cairn_client::key_file::{self, Passphrases, Purpose};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::data::address::Address;
 use cairn_proto::v1::Role;
@@ -71,6 +71,7 @@ pub fn init(
     roles: &[Role],
     ledger: Option<&Chain>,
     out: &Path,
+    passphrases: Option<&Passphrases<'_>>,
 ) -> Result<(Card, Vec<AuthorKeys>), Failure> {
     card::check_address(&member.address)?;
     let settings = settings(&member);
@@ -81,14 +82,14 @@ pub fn init(
         Purpose::Seed,
         Purpose::Author,
     ] {
-        key_file::create(purpose, key_path(&keys, purpose)?)?;
+        key_file::create_protected(purpose, key_path(&keys, purpose)?, passphrases)?;
     }
     create_file(&out.join(NODE).join("node.toml"), settings.as_bytes())?;
     if let Some(ledger) = ledger {
         create_file(&out.join(NODE).join("genesis.bin"), &ledger.bytes)?;
     }
     let roles = BTreeSet::from_iter(roles).into_iter();
-    let authors = roles.map(|role| create_author(*role, out));
+    let authors = roles.map(|role| create_author(*role, out, passphrases));
     let authors = authors.collect::<Result<Vec<_>, _>>()?;
     let card = card::of_keys(member.institution, member.role, member.address, &keys)?;
     let table = |author: &AuthorKeys| {
@@ -100,9 +101,15 @@ pub fn init(
     Ok((card, authors))
 }
 
-fn create_author(role: Role, out: &Path) -> Result<AuthorKeys, Failure> {
-    let create =
-        |purpose, path: &PathBuf| PublicPart::of(purpose, key_file::create(purpose, path)?, path);
+fn create_author(
+    role: Role,
+    out: &Path,
+    passphrases: Option<&Passphrases<'_>>,
+) -> Result<AuthorKeys, Failure> {
+    let create = |purpose, path: &PathBuf| {
+        let secret = key_file::create_protected(purpose, path, passphrases)?;
+        PublicPart::of(purpose, secret, path)
+    };
     let needs_tags = [Role::Notary, Role::Registrar].contains(&role);
     let role = role_word(role);
     let key = out.join(format!("{role}.key"));
@@ -121,7 +128,12 @@ fn create_author(role: Role, out: &Path) -> Result<AuthorKeys, Failure> {
 
 /// Creates new keys for these `purposes` in the new folder `out`, and a card that has them in place of
 /// those on the card `old`. It keeps the authors.
-pub fn rekey(old: &Path, purposes: &[Purpose], out: &Path) -> Result<Card, Failure> {
+pub fn rekey(
+    old: &Path,
+    purposes: &[Purpose],
+    out: &Path,
+    passphrases: Option<&Passphrases<'_>>,
+) -> Result<Card, Failure> {
     let (mut card, authors) = card::read_text(old)?;
     let keys = create_folder(out)?;
     for purpose in Purpose::ALL
@@ -129,8 +141,8 @@ pub fn rekey(old: &Path, purposes: &[Purpose], out: &Path) -> Result<Card, Failu
         .filter(|purpose| purposes.contains(purpose))
     {
         let path = key_path(&keys, purpose)?;
-        key_file::create(purpose, path)?;
-        let part = card::public_part(purpose, path)?;
+        let secret = key_file::create_protected(purpose, path, passphrases)?;
+        let part = PublicPart::of(purpose, secret, path)?;
         let public_key = part.public_key.unwrap_or_default();
         match purpose {
             Purpose::Network => card.peer_id = part.peer_id.unwrap_or_default(),

@@ -174,17 +174,17 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
             out,
             with_passphrase,
         } => {
-            let secret = match (with_passphrase, purpose) {
-                (false, _) => key_file::create(purpose, &out)?,
-                (true, Purpose::Network | Purpose::Cosign) => {
-                    let message = "nobody can type a passphrase when a node starts: create a \
-                                   node's keys without a passphrase";
-                    return Err(Failure::usage(message.to_owned()));
+            let is_demanded = with_passphrase || global.is_typed("passphrase-file");
+            if is_demanded && !key_file::can_have_passphrase(purpose) {
+                let message = "nobody can type a passphrase when a node starts: create a \
+                               node's keys without a passphrase";
+                return Err(Failure::usage(message));
+            }
+            let secret = match passphrase::for_new_keys(global)? {
+                None if with_passphrase => {
+                    key_file::create_locked(purpose, &out, &passphrase::ask_for_new()?)?
                 }
-                (true, _) => {
-                    let passphrase = passphrase::new(&out, global.passphrase_file.as_deref())?;
-                    key_file::create_locked(purpose, &out, &passphrase)?
-                }
+                from_file => key_file::create_protected(purpose, &out, from_file.as_deref())?,
             };
             view(purpose, secret, &out)?
         }

@@ -209,6 +209,11 @@ fn an_ambiguous_author_is_refused_with_the_ids() {
         let error = refused(&live, words, 1);
         assert!(error.contains(id) && error.contains(&hex::encode(public(SHOP))));
     }
+    let other = new_author(&live, "Tax office", "government", "other");
+    for author in ["Shop", id] {
+        let words = ["author", "rotate", text(&other, "card"), "--author", author];
+        assert!(refused(&live, &words, 1).contains("the card of \"Tax office\" (government)"));
+    }
     decide(&live, &[&rotate[..], &["--author", id]].concat());
     for shop in authors_called(&live, "Shop") {
         assert_eq!(shop["key_state"] == "replaced", shop["id"] == id, "{shop}");

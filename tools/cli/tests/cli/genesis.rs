@@ -36,6 +36,18 @@ fn a_genesis_is_made_shown_checked_and_pinned() {
     assert_eq!(shown["limits"]["max_entry_bytes"], 1 << 20);
     let id = made["chain_id"].as_str().unwrap();
     json(&["genesis", "check", file, "--chain-id", id]);
+    json(&["genesis", "show", file, "--chain-id", id]);
+    let other = "5c".repeat(32);
+    let refusal = fails(&["genesis", "show", file, "--chain-id", &other], 10);
+    assert!(
+        refusal.contains(id) && refusal.contains(&other),
+        "{refusal}"
+    );
+    let mut with_variable = crate::command::cairn(&["genesis", "show", file]);
+    with_variable
+        .env("CAIRN_CHAIN_ID", other)
+        .assert()
+        .success();
     fails(
         &["genesis", "check", file, "--chain-id", &"5c".repeat(32)],
         10,

@@ -3,7 +3,9 @@
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
 
-use crate::command::{fails, json, key};
+use cairn_client::key_file::{self, KeyFile};
+
+use crate::command::{cairn, fails, json, key};
 
 #[test]
 fn keys_are_private_and_shown_without_their_secret() {
@@ -85,4 +87,71 @@ fn a_key_that_was_locked_with_a_byte_order_mark_opens_with_the_same_file() {
     let shown = json(&["key", "show", &key, "--passphrase-file", &right]);
     assert_eq!(shown["public_key"], public);
     fails(&["key", "show", &key, "--passphrase-file", &wrong], 1);
+}
+
+#[test]
+fn a_passphrase_file_protects_every_new_key_except_those_of_a_node() {
+    let folder = tempfile::tempdir().unwrap();
+    let command = |line: &str| {
+        let mut command = cairn(&Vec::from_iter(line.split(' ')));
+        command.current_dir(folder.path());
+        command
+    };
+    let is_locked = |name: &str| {
+        let file = key_file::open(&folder.path().join(name)).unwrap();
+        matches!(file, KeyFile::Locked(_))
+    };
+    fs::write(folder.path().join("secret"), "correct horse\n").unwrap();
+    fs::write(folder.path().join("empty"), "").unwrap();
+
+    for line in [
+        "key new --purpose tag --out tag.key",
+        "key new --purpose cosign --out cosign.key",
+        "author init --name Clerk --role notary --out author",
+        "member init --institution Court --role notary --address court.example:7601 --author registrar --out member",
+        "member rekey member/member.card --replace office --replace cosign --out new",
+    ] {
+        let mut command = command(line);
+        command.env("CAIRN_PASSPHRASE_FILE", "secret");
+        command.assert().success();
+    }
+    for name in [
+        "tag.key",
+        "author/author.key",
+        "member/office.key",
+        "member/seed.key",
+        "member/registrar.key",
+        "member/registrar-tag.key",
+        "new/office.key",
+    ] {
+        assert!(is_locked(name), "{name}");
+    }
+    for name in [
+        "cosign.key",
+        "member/node/keys/network.key",
+        "new/node/keys/cosign.key",
+    ] {
+        assert!(!is_locked(name), "{name}");
+    }
+
+    for (line, code) in [
+        ("key show new/office.key --passphrase-file secret", 0),
+        (
+            "key new --purpose seed --out typed.key --passphrase-file secret",
+            0,
+        ),
+        ("key new --purpose seed --out open.key", 0),
+        (
+            "key new --purpose cosign --out refused --passphrase-file secret",
+            2,
+        ),
+        (
+            "author init --name Clerk --role notary --out refused --passphrase-file empty",
+            1,
+        ),
+    ] {
+        command(line).assert().code(code);
+    }
+    assert!(is_locked("typed.key") && !is_locked("open.key"));
+    assert!(!folder.path().join("refused").exists());
 }

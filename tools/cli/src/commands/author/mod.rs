@@ -24,6 +24,7 @@ use crate::drafts::Decision;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, line};
+use crate::passphrase;
 
 /// `cairn author …`
 #[derive(Debug, Subcommand)]
@@ -138,7 +139,7 @@ pub struct Add {
 pub struct Rotate {
     #[command(flatten)]
     card: Card,
-    /// The author whose key is replaced (default: the author with the card's name and role)
+    /// The author whose key is replaced, if several authors have the card's name and role
     #[arg(long, value_name = "NAME|ID")]
     author: Option<AuthorKey>,
     #[command(flatten)]
@@ -180,7 +181,14 @@ struct InitView {
 
 fn init(global: &Global, args: &Init) -> Result<(), Failure> {
     let existing_key = args.existing_key.as_deref();
-    let created = author_card::create(&args.name, args.role, existing_key, &args.out)?;
+    let passphrases = passphrase::for_new_keys(global)?;
+    let created = author_card::create(
+        &args.name,
+        args.role,
+        existing_key,
+        &args.out,
+        passphrases.as_deref(),
+    )?;
     let view = InitView {
         role: role_word(args.role),
         key: created.key.display().to_string(),
@@ -240,6 +248,17 @@ async fn add(global: &Global, session: &Session, args: Add) -> Result<(), Failur
 
 async fn rotate(global: &Global, session: &Session, args: Rotate) -> Result<(), Failure> {
     let on_card = author_card::with_new_key(session, &args.card.card, args.card.role).await?;
+    if let Some(author) = &args.author
+        && !namesakes::is_called(session, author, &on_card.name).await?
+    {
+        return Err(Failure::failed(format!(
+            "{} is the card of \"{}\" ({}), but --author specifies an author with another name. An author cannot be \
+             renamed. Check that this is the right card, or have the author create a card with the registered name",
+            args.card.card.display(),
+            on_card.name,
+            role_word(on_card.role())
+        )));
+    }
     let author = (args.author).unwrap_or_else(|| AuthorKey::Name(on_card.name.clone()));
     let body = canonical::encode(&v1::AuthorRekey {
         author: id(session, &author, on_card.role()).await?.to_bytes(),

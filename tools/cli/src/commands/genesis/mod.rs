@@ -174,6 +174,10 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
             not_founder,
         } => {
             let chain = session::read_genesis(&file)?;
+            // A profile or the environment may pin the ledger of the office's daily work.
+            if global.is_typed("chain-id") || global.is_typed("genesis") {
+                check_is_pinned(global, &file, &chain)?;
+            }
             let cards = own_cards::compare(&chain, &card, &accept)?;
             // A founder who reads out the digits vouches for the keys under its name.
             let digits = (not_founder || !cards.is_empty()).then(|| output::fingerprint(&chain.id));
@@ -183,6 +187,18 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
         }
         Command::Check { file } => check(global, &file),
     }
+}
+
+fn check_is_pinned(global: &Global, file: &Path, chain: &Chain) -> Result<(), Failure> {
+    let pinned = pinned_chain_id(global)?;
+    if pinned != chain.id {
+        return Err(Failure::invalid_proof(format!(
+            "{} is the genesis of {}, not of {pinned}",
+            file.display(),
+            chain.id
+        )));
+    }
+    Ok(())
 }
 
 #[derive(Debug, Serialize)]
@@ -229,14 +245,8 @@ impl Summary {
 
 fn check(global: &Global, file: &Path) -> Result<(), Failure> {
     let chain = session::read_genesis(file)?;
-    if global.chain_id.is_some() {
-        let pinned = pinned_chain_id(global)?;
-        if pinned != chain.id {
-            let (file, id) = (file.display(), chain.id);
-            return Err(Failure::invalid_proof(format!(
-                "{file} is the genesis of {id}, not of {pinned}"
-            )));
-        }
+    if global.chain_id.is_some() || global.is_typed("genesis") {
+        check_is_pinned(global, file, &chain)?;
     }
     output::print(global, &Summary::of(&chain, file), |summary| {
         let mut lines = summary.table();

@@ -17,6 +17,7 @@ use crate::author::roles;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, fingerprint, line};
+use crate::passphrase;
 
 pub const INIT_EXAMPLE: &str = "\
 Examples:
@@ -205,7 +206,8 @@ pub async fn init(global: &Global, init: Init) -> Result<(), Failure> {
                     channel";
         (Some(chain), next)
     } else {
-        let next = "one institution creates the genesis: cairn genesis new --card CARD --card …";
+        let next = "one institution creates the genesis: cairn genesis new --card CARD --card …\n\
+                    to join an existing ledger instead, repeat this command with --newcomer";
         (None, next)
     };
     let member = NewMember {
@@ -215,7 +217,14 @@ pub async fn init(global: &Global, init: Init) -> Result<(), Failure> {
         grpc: init.grpc,
         data: init.data,
     };
-    let (card, authors) = setup::init(member, &init.author, ledger.as_deref(), &init.out)?;
+    let passphrases = passphrase::for_new_keys(global)?;
+    let (card, authors) = setup::init(
+        member,
+        &init.author,
+        ledger.as_deref(),
+        &init.out,
+        passphrases.as_deref(),
+    )?;
     more.authors = authors;
     if init.newcomer {
         more.card_spoken = card_digits(&init.out)?;
@@ -239,7 +248,9 @@ pub fn rekey(global: &Global, rekey: &Rekey) -> Result<(), Failure> {
         Key::Seed => Purpose::Seed,
         Key::Office => Purpose::Author,
     });
-    let card = setup::rekey(&rekey.card, &purposes.collect::<Vec<_>>(), &rekey.out)?;
+    let purposes = Vec::from_iter(purposes);
+    let passphrases = passphrase::for_new_keys(global)?;
+    let card = setup::rekey(&rekey.card, &purposes, &rekey.out, passphrases.as_deref())?;
     let mut more = More::default();
     let next = if has_node_keys(&rekey.out) {
         more.card_spoken = card_digits(&rekey.out)?;
