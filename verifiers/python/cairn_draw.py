@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from cairn_attempts import check_contributors, check_offices, check_void, was_seen
 from cairn_facts import OPEN
 from cairn_ledger import Trace
 from cairn_lottery import CERTIFIED, VOIDED, start
@@ -41,10 +42,13 @@ class Attempt(NamedTuple):
 def repeat(record: Record, trace: Trace = lambda name, value: None) -> Attempt:
     """Verify all attempts. Returns the last one."""
     check_opening(record)
+    check_offices(record)
+    check_contributors(record, record.entries[0], ())
     history = RosterHistory(record.state.rules)
     # This check needs the most memory, so it ends before the rankings begin.
     check_tags((entry.decode() for entry in record.entries if entry.kind == "ROSTER_CHUNK"), set(record.state.removed))
     dropped: set[bytes] = set()
+    units = record.entries[0].decode().units
     prizes = None
     for state, entries in zip(record.attempts, split_attempts(record)):
         require(state.rules.raw == record.state.rules.raw, "13", f"attempt {state.attempt} has other rules")
@@ -59,12 +63,19 @@ def repeat(record: Record, trace: Trace = lambda name, value: None) -> Attempt:
         rankings = draw_attempt(record, state, history, trace)
         compare_batches(state, entries, rankings)
         compare_certificate(state, entries)
-        prizes = Prizes(state, rankings, prizes)
+        prizes = Prizes(state, rankings, units, prizes)
         for entry in entries:
             prizes.apply(entry)
         prizes.check_complete()
         if state.stage == VOIDED:
-            dropped.update(compare_void(state, entries[-1], record.state.voids[state.attempt - 1]))
+            void = entries[-1]
+            compare_void(state, void, record.state.voids[state.attempt - 1])
+            check_void(record, state, void)
+            dropped.update(void.decode().absentees)
+            if dropped and state.attempt < len(record.attempts):
+                check_contributors(record, void, dropped)
+            if was_seen(record, state, void):
+                history.seen_rows = state.rows
         attempt = Attempt(state, rankings, prizes)
     return attempt
 
@@ -93,6 +104,8 @@ def split_attempts(record: Record) -> list[list[Entry]]:
     """The entries after the opening, for each attempt. They follow the order of its steps."""
     attempts: list[list[Entry]] = [[]]
     step = 0
+    for entry in record.entries:
+        entry.require(entry.is_public or record.state.rules_version < 6, "is not public")
     for entry in record.entries[1:]:
         entry.require(entry.kind != "LOTTERY_OPEN" and len(attempts) <= record.state.attempt, "belongs to no attempt")
         body = entry.decode()
@@ -124,8 +137,8 @@ class RosterHistory:
         self.roster = Roster()
         self.removed: set[int] = set()
         self.is_frozen = False
-        #: No correction can remove these rows, because they were in a draw.
-        self.drawn_rows = 0
+        #: No correction can remove these rows, because they were in a draw that somebody could know.
+        self.seen_rows = 0
         self.corrections: list[tuple[int, bool, int, int, bytes]] = []
 
     def apply(self, entry: Entry) -> None:
@@ -148,7 +161,7 @@ class RosterHistory:
         correction = entry.decode()
         entry.require(self.rules.notice_ms, "corrects a roster that has no notice period")
         for serial in correction.removed:
-            is_removable = self.drawn_rows <= serial < len(self.roster) and serial not in self.removed
+            is_removable = self.seen_rows <= serial < len(self.roster) and serial not in self.removed
             entry.require(is_removable, f"removes serial {serial}, which was in a draw or is not on the roster")
             self.removed.add(serial)
         count = len(correction.removed)
@@ -170,8 +183,11 @@ class RosterHistory:
         is_same = corrections == self.corrections and state.removed == sorted(self.removed)
         require(is_same, "14", f"the corrections in the record are not those of {where}")
         require(self.is_frozen == (state.stage != OPEN), "14", f"the freezes in the record do not lead to {where}")
-        if state.seed:
-            self.drawn_rows = len(roster)
+        for correction in state.corrections:
+            # Without dice, the end of the notice period begins the seed.
+            notice_end_ms = start(state, correction.frozen_at_ms) + self.rules.notice_ms
+            is_in_time = self.rules.with_dice or not correction.frozen_at_ms or correction.at_ms < notice_end_ms
+            require(is_in_time, "13", f"the correction at leaf {correction.leaf_index} came after the seed had begun")
 
 
 # --- The draw ----------------------------------------------------------------
@@ -247,13 +263,8 @@ def compare_certificate(state: Message, entries: list[Entry]) -> None:
     require(has_waited, "13", "the notary certified during the period for objections")
 
 
-def compare_void(state: Message, entry: Entry, noted: Message) -> list[bytes]:
-    """The part "Attempts". Returns the seed keys of the contributors that the void drops."""
+def compare_void(state: Message, entry: Entry, noted: Message) -> None:
     void = entry.decode()
     found = (entry.leaf_index, void.reason, void.evidence_hash, bool(state.seed))
     is_same = found == (noted.leaf_index, noted.reason, noted.evidence_hash, bool(noted.drawn))
     entry.require(is_same, "is not the void that the state has")
-    absent = {contributor.seed_key for contributor in state.rules.contributors if state.rules.seed_profile}
-    absent -= {contribution.seed_key for contribution in state.contributions}
-    entry.require(absent.issuperset(void.absentees), "drops a contributor that was not absent from a closed lottery")
-    return list(void.absentees)

@@ -24,14 +24,14 @@ from cairn_seed import round_time
 NOT_DRAWN = 3  # the exit status for a valid record without a result
 #: What the members checked before they certified the state, and this program does not check again.
 NOT_CHECKED = {
-    "registrations": "that the offices had their roles and keys at the time, that the seed keys in the rules belong to "
-    "the institutions named there, and that the rules keep all limits of the ledger",
+    "registrations": "that the offices had their roles and keys at the time, that contributors which are no members "
+    "own their seed keys, and that the rules keep all limits of the ledger",
     "documents": "that the documents and recordings which entries cite are on the ledger",
     "close": "the certificate by which contributions closed before the beacon's round was public: the state says that "
     "there was one, but a record does not have it",
-    "entry-times": "the times of dice, corrections, objections, rulings and voids, and that a prize had lapsed before "
+    "entry-times": "the exact times of dice, objections, rulings and voids, and that a prize had lapsed before "
     "it went to the waiting list",
-    "choices": "that the winners chose in turn, chose different units, and had their hearings",
+    "choices": "that a hearing lasted its full time before a winner lost a unit",
     "attached": "that the record has all of the organiser's other lotteries that the ledger did not count yet: "
     "whoever supplies the record can omit them",
 }
@@ -97,7 +97,7 @@ def find_facts(record: Record, attempt: Attempt) -> Facts:
         "winners": sum(ranking.winners for ranking in attempt.rankings[: len(rules.tiers)]),
         "results": results,
         "upheld_against_serials": sorted(attempt.prizes.struck),
-        "renounced_serials": sorted(attempt.prizes.renounced),
+        "renounced_serials": sorted(attempt.prizes.choices.renounced),
         "promoted_serials": attempt.prizes.promoted,
         **facts,
         "attached_lotteries": attached,
@@ -121,8 +121,8 @@ def not_shown(record: Record, attempt: Attempt, facts: Facts) -> list[str]:
     state = record.state
     prizes = attempt.prizes
     applying = {
-        "handed-over": prizes.with_unit - prizes.renounced - prizes.struck,
-        "renunciation": prizes.renounced,
+        "handed-over": prizes.choices.with_unit - prizes.choices.renounced - prizes.struck,
+        "renunciation": prizes.choices.renounced,
         "other-draws": record.attached and not state.rules.test_draw,
         "record-incomplete": state.rules_version < 5 and state.stage in (COMPLETE, CERTIFIED),
         "redemptions": state.rules.redemption_window_ms,

@@ -1,24 +1,27 @@
 """What happened to the prizes of one attempt: objections, rulings, promotions and choices (Formats, section 13).
 
-These entries do not change a ranking. A record lacks most of their times, so their periods are not checked.
+These entries do not change a ranking. A record lacks most of their times, so only some of their periods are checked.
 """
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 
-from cairn_facts import CHOSEN, GAVE_UP
+from cairn_choices import Choices
 from cairn_messages import Message, require
 from cairn_ranking import Ranking
 from cairn_record import Entry
 
 UPHELD = 2  # a value of RulingDecision
+#: The kinds of entries that a tainted attempt rejects, from edition 3 on.
+STOPPED_BY_TAINT = ("ROSTER_CORRECTION", "DICE_ROLL", "SEED_CONTRIBUTION", "BATCH_RESULT", "PROMOTION")
 
 
 class Prizes:
     """Follows the entries of one attempt."""
 
-    def __init__(self, state: Message, rankings: Sequence[Ranking], earlier: Prizes | None) -> None:
+    def __init__(self, state: Message, rankings: Sequence[Ranking], units: list[str], earlier: Prizes | None) -> None:
+        """`units` are those that the opening lists."""
         self.state = state
         self.rankings = rankings
         # "Objections after a void"
@@ -33,15 +36,15 @@ class Prizes:
         self.promotion_entries = 0
         self.promoted: list[int] = []
         self.promoted_through = [0] * len(rankings)
-        self.choice_entries = 0
-        self.had_turn: set[int] = set()
-        self.with_unit: set[int] = set()
-        self.renounced: set[int] = set()
+        self.choices = Choices(state, rankings, units)
+        self.choices.take_prizes(self.struck)
         #: For each list with a promotion, the rows that have its prizes, or whose prizes are free.
         self._holders: dict[int, set[int]] = {}
 
     def apply(self, entry: Entry) -> None:
         """Entries of other kinds have no effect on prizes."""
+        is_stopped = self.is_tainted and self.state.rules_version >= 3 and entry.kind in STOPPED_BY_TAINT
+        entry.require(not is_stopped, "continues an attempt against which an objection was upheld")
         if entry.kind == "OBJECTION":
             self.open_objections[entry.entry_id] = entry.decode().serials
             self.objections += 1
@@ -54,15 +57,25 @@ class Prizes:
         elif entry.kind == "PROMOTION":
             self._promote(entry)
         elif entry.kind == "UNIT_CHOICES":
-            self._choose(entry)
+            entry.require(self.is_certified, "came before the notary's certificate")
+            contested = {serial for serials in self.open_objections.values() for serial in serials}
+            self.choices.apply(entry, contested)
 
     def _rule(self, entry: Entry) -> None:
         ruling = entry.decode()
         entry.require(ruling.objection in self.open_objections, "decides about no open objection of the record")
         serials = self.open_objections.pop(ruling.objection)
         if ruling.decision == UPHELD:
+            self._check_time_to_respond(entry, serials)
             self.struck.update(serials)
+            self.choices.take_prizes(serials)
             self.is_tainted = self.is_tainted or not serials
+
+    def _check_time_to_respond(self, ruling: Entry, serials: Sequence[int]) -> None:
+        window_ms = self.state.rules.objection_window_ms
+        completed_ms = self.state.completed_at_ms
+        has_waited = not (serials and window_ms) or (completed_ms and ruling.not_after_ms >= completed_ms + window_ms)
+        ruling.require(has_waited, "upholds an objection before the applicants could respond")
 
     def _promote(self, entry: Entry) -> None:
         """The part "Places, promotions and redemption"."""
@@ -76,9 +89,10 @@ class Prizes:
         holders = self._holders[tier]
         can_lapse = self.is_certified and rules.redemption_window_ms
         for serial in promotion.vacated:
-            is_free = serial in holders and (can_lapse or serial in self.struck or serial in self.renounced)
+            is_free = serial in holders and (can_lapse or serial in self.struck or serial in self.choices.renounced)
             entry.require(is_free, f"takes a prize from serial {serial}, which has no free one")
             holders.remove(serial)
+        self.choices.take_prizes(promotion.vacated)
 
         ranking = self.rankings[tier]
         list_end = min(ranking.winners + rules.tiers[tier].waiting_list, len(ranking.serials))
@@ -92,6 +106,7 @@ class Prizes:
         entry.require(promotion.serials == taken, "does not promote the next rows of the waiting list")
         holders.update(taken)
         self.promoted += taken
+        self.choices.give_prizes(tier, taken)
         self.promotion_entries += 1
 
     def _winners_of_list(self, last: int) -> set[int]:
@@ -103,16 +118,6 @@ class Prizes:
                 leading.add(index)
         rankings = [self.rankings[index] for index in leading]
         return {serial for ranking in rankings for serial in ranking.serials[: ranking.winners]}
-
-    def _choose(self, entry: Entry) -> None:
-        entry.require(self.is_certified, "came before the notary's certificate")
-        for choice in entry.decode().choices:
-            self.had_turn.add(choice.serial)
-            if choice.result == CHOSEN:
-                self.with_unit.add(choice.serial)
-            elif choice.result == GAVE_UP:
-                self.renounced.add(choice.serial)
-        self.choice_entries += 1
 
     def check_complete(self) -> None:
         """Section 14: the entries that were applied are all that the state of the attempt shows."""
@@ -126,10 +131,10 @@ class Prizes:
         require_all(self.promoted_through == [result.promoted_through for result in state.results], "promotions")
         if state.rules_version >= 5:
             require_all(self.promotion_entries == state.promotion_entries, "promotions")
-            require_all(self.choice_entries == state.choice_entries, "choices")
+            require_all(self.choices.entries == state.choice_entries, "choices")
         if not state.rules.order_of_choice:
             return
-        passed = self.had_turn | self.struck
+        passed = self.choices.had_turn | self.struck
         for index, (ranking, result) in enumerate(zip(self.rankings, state.results)):
             # In a tier, only promoted rows have turns. The winners have theirs in the order of choice.
             first = ranking.winners if index < len(state.rules.tiers) else 0

@@ -44,6 +44,7 @@ BODIES = {
 # The fields of a LotteryFile, and of a LotteryPage.
 _GENESIS, _LOTTERY, _ATTEMPTS, _PAGES, _AUTHORS, _UNCERTIFIED = range(1, 7)
 _CHECKPOINT, _EPOCH_CHANGES, _ENTRIES = range(1, 4)
+_PUBLIC = 1  # a value of Visibility
 
 
 class Entry(NamedTuple):
@@ -55,6 +56,8 @@ class Entry(NamedTuple):
     body: bytes  # decoded on demand, because a decoded roster takes several times the memory
     author: bytes  # the id
     approvers: list[bytes]  # their ids
+    is_public: bool
+    not_after_ms: int  # the entry was recorded by this time
 
     def decode(self) -> Message:
         return decode(BODIES[self.kind], self.body)
@@ -75,6 +78,15 @@ class Record(NamedTuple):
     uncertified: Message | None  # the MapProof of the organiser's other draws
     attached: dict[bytes, Message]  # states of the organiser's other lotteries that the exporter added, by their ids
     certified: Certified  # the checkpoint of `state`
+    changes: list[Message]  # of members
+
+    def members_at(self, leaf_index: int) -> Message:
+        """The members of the epoch in which this leaf was recorded."""
+        members: Message = self.certified.genesis.members
+        for change in self.changes:
+            if decode("Header", change.checkpoint.header).tree_size <= leaf_index:
+                members = change.next_members
+        return members
 
 
 class _Ledger:
@@ -157,9 +169,9 @@ def open_record(content: bytes, chain_id: bytes) -> Record:
     organiser = names.get(state.organiser)
     attached = {key: other for key, other in others.items() if names.get(other.organiser) == organiser}
     attached.pop(lottery_id, None)
-    record = Record(lottery_id, state, attempts, entries, names, uncertified, attached, certified)
+    record = Record(lottery_id, state, attempts, entries, names, uncertified, attached, certified, ledger.changes)
     for entry in entries:
-        check_signers(record, entry, ledger.changes)
+        check_signers(record, entry)
     return record
 
 
@@ -284,16 +296,17 @@ def _read_entry(
     is_known = all(signature.public_key in ids for signature in signed.signatures)
     require(is_known, "14", f"nothing shows who signed leaf {index}")
     approvers = [ids[signature.public_key] for signature in signed.signatures if signature.purpose == 2]
-    return Entry(kind, entry_id, index, signed.body, ids[envelope.author], approvers)
+    is_public = envelope.visibility == _PUBLIC
+    return Entry(kind, entry_id, index, signed.body, ids[envelope.author], approvers, is_public, envelope.not_after_ms)
 
 
 # --- Who signed --------------------------------------------------------------
 
 
-def check_signers(record: Record, entry: Entry, changes: list[Message]) -> None:
+def check_signers(record: Record, entry: Entry) -> None:
     """The offices of each kind are in lottery.proto, with the message of its body."""
     if entry.kind == "LOTTERY_VOID":
-        members = _members_at(entry.leaf_index, record.certified.genesis, changes)
+        members = record.members_at(entry.leaf_index)
         offices = {member.office_key: member for member in members.members}
         signers = [entry.author, *entry.approvers]
         is_quorum = all(signer in offices for signer in signers)
@@ -319,12 +332,3 @@ def check_signers(record: Record, entry: Entry, changes: list[Message]) -> None:
     }.get(entry.kind, (entry.author, alone))
     is_allowed = entry.author == author and entry.approvers in allowed_approvers
     entry.require(is_allowed, "is not signed by the offices that the rules name")
-
-
-def _members_at(leaf_index: int, genesis: Message, changes: list[Message]) -> Message:
-    """The members of the epoch in which this leaf was recorded."""
-    members: Message = genesis.members
-    for change in changes:
-        if decode("Header", change.checkpoint.header).tree_size <= leaf_index:
-            members = change.next_members
-    return members

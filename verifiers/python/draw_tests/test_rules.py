@@ -13,15 +13,19 @@ from collections.abc import Iterator
 
 import cairn_crypto
 import cairn_seed
+from cairn_attempts import ROUND_PENDING_MS, check_void, void_time, was_seen
+from cairn_choices import Choices
 from cairn_draw import repeat
 from cairn_draw_crypto import bls_verify
+from cairn_facts import CHOSEN
 from cairn_ledger import sha256
 from cairn_lottery import u64
 from cairn_messages import InvalidProof, Message
+from cairn_prizes import UPHELD
 from cairn_ranking import Roster, Tree, draw, rank
 from cairn_record import Record, check_signers
 from test_records import change_body, entry_of, replace_entry, samples
-from test_support import proof_in_tree, vectors
+from test_support import build, proof_in_tree, vectors
 
 BEACON = "0.1.0-first/masks"  # with dice, an objection and a promotion
 HOUSING = "0.1.0-second/housing"  # with a notice period, a correction, two rounds and an order of choice
@@ -78,6 +82,78 @@ class DishonestMembersTest(unittest.TestCase):
             record.entries.insert(record.entries.index(entry_of(record, "LOTTERY_VOID")) + 1, correction)
             change_body(record, "ROSTER_CORRECTION", lottery_id=record.lottery_id, attempt=2, removed=[0])
             record.state.rules.notice_ms = 1
+
+    def test_a_draw_counts_as_seen_once_somebody_could_compute_it(self) -> None:
+        record = copy.deepcopy(opened(CLOSED))
+        state = record.attempts[0]
+        void = entry_of(record, "LOTTERY_VOID")
+        at_ms = void_time(record, state, void)
+        first, second = (Message(seed_key=name.encode(), institution=name) for name in ("first", "second"))
+        state.rules.contributors = [first, second]
+        state.seed = b""
+        for close_ms, contributions, is_seen in ((at_ms, [], False), (at_ms - 1, [], True), (at_ms, [first], True)):
+            state.contributions_close_ms = close_ms
+            state.contributions = contributions
+            self.assertEqual(was_seen(record, state, void), is_seen)
+
+    def test_a_void_that_hides_a_round_of_the_beacon(self) -> None:
+        record = copy.deepcopy(opened("files-1"))
+        state = record.attempts[0]
+        void = entry_of(record, "LOTTERY_VOID")
+        check_void(record, state, void)
+        state.close_certified = True
+        with self.assertRaisesRegex(InvalidProof, "hides a draw"):
+            check_void(record, state, void)
+        check_void(record, state, void._replace(not_after_ms=void.not_after_ms + ROUND_PENDING_MS))
+
+    def test_a_correction_after_the_notice_period_of_a_draw_without_dice(self) -> None:
+        with self.rejected(HOUSING, "came after the seed had begun") as record:
+            record.state.rules.with_dice = False
+            record.state.corrections[0].at_ms += 10 * record.state.rules.notice_ms
+
+    def test_too_few_institutions(self) -> None:
+        with self.rejected(CLOSED, "to one institution, or to the organiser and the registrar") as record:
+            signers = (record.names[record.state.organiser], record.names[record.state.rules.notary])
+            others = [one for one in record.state.rules.contributors if one.institution not in signers]
+            record.state.rules.contributors = others[:1]
+        with self.rejected(CLOSED, "the seed key of another member") as record:
+            record.state.rules.contributors[0].institution = "Somebody else"
+        with self.rejected(CLOSED, "other names for the offices") as record:
+            record.state.institutions.registrar = "Somebody else"
+
+    def test_a_restricted_entry(self) -> None:
+        with self.rejected(CLOSED, "is not public") as record:
+            replace_entry(record, "ROSTER_FREEZE", is_public=False)
+
+    def test_a_step_after_the_attempt_was_tainted(self) -> None:
+        with self.rejected("0.2.0/bicycles", "continues an attempt against which an objection was upheld") as record:
+            change_body(record, "OBJECTION", serials=[])
+            change_body(record, "RULING", decision=UPHELD)
+
+    def test_a_ruling_before_the_applicants_could_respond(self) -> None:
+        with self.rejected(BEACON, "before the applicants could respond") as record:
+            replace_entry(record, "RULING", not_after_ms=record.state.completed_at_ms)
+
+    def test_choices_against_the_rules(self) -> None:
+        record = opened(CLOSED)
+        rankings = repeat(record).rankings
+        first, second, third = rankings[-1].serials[:3]
+
+        def choose(*choices: tuple[int, str]) -> None:
+            chosen = [build("UnitChoice", serial=serial, result=CHOSEN, unit=unit) for serial, unit in choices]
+            entry = record.entries[0]._replace(kind="UNIT_CHOICES", body=build("UnitChoices", choices=chosen))
+            Choices(record.state, rankings, ["3-1201A", "B", "C"]).apply(entry, contested=())
+
+        choose((first, "B"), (first, "C"), (second, "3 1201a"), (third, "B"))
+        for choices, reason in (
+            ([(second, "B")], "out of turn"),
+            ([(record.state.rows, "B")], "has no prize"),
+            ([(first, "D")], "do not list"),
+            ([(first, "3-1201A"), (second, "\uff13\u20131201 a")], "one unit to two rows"),
+            ([(first, "B"), (second, "C"), (first, "3-1201A")], "without a hearing"),
+        ):
+            with self.subTest(reason), self.assertRaisesRegex(InvalidProof, reason):
+                choose(*choices)
 
     def test_dice_after_a_contribution(self) -> None:
         with self.rejected(BEACON, "came after a later step") as record:
@@ -164,7 +240,7 @@ class DishonestMembersTest(unittest.TestCase):
                 for edit in edits:
                     replace_entry(record, kind, **edit)
                     with self.subTest(kind), self.assertRaisesRegex(InvalidProof, "is not signed by"):
-                        check_signers(record, entry_of(record, kind), [])
+                        check_signers(record, entry_of(record, kind))
 
 
 class ExamplesTest(unittest.TestCase):
