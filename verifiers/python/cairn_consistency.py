@@ -11,7 +11,7 @@ from typing import NamedTuple
 import cairn_facts
 from cairn_crypto import domain, ed25519_verify
 from cairn_facts import Facts
-from cairn_ledger import Certified, Trace, by_key, certify, sha256, warnings
+from cairn_ledger import Certified, Trace, by_key, certify, read_header, sha256, warnings
 from cairn_messages import IncompleteProof, InvalidProof, Message, decode, format_time, require, visible
 
 TOLERANCE_MS = 10_000  # Formats, section 16
@@ -44,15 +44,13 @@ def check(file: Message, chain_id: bytes, trace: Trace, saved: Message | None = 
     held = check_held(file, checkpoint, newest, trace)
     check_no_rollback(file, (checkpoint, held), (receipt.checkpoint, newest))
     old, new = held.header, newest.header
-    if new.height < old.height and not exclude_each_other(new, old):
+    for other in (receipt.checkpoint, *(change.checkpoint for change in receipt.epoch_changes)):
+        if exclude_each_other(old, decode("Header", other.header)):
+            raise fork(file, checkpoint, other)
+    if new.height < old.height:
         raise behind(old, new)
-    if new.height < old.height or exclude_each_other(old, new) or is_fork(receipt, old, new):
-        earlier = cosigned(file, checkpoint)
-        both = names(
-            [member for raft_id, (member, _) in cosigned(file, receipt.checkpoint).items() if raft_id in earlier]
-        )
-        blocks = f"the certified blocks {old.height} and {new.height}"
-        raise HistoryChanged("fork", f"a fork: {blocks} contradict each other; {both} cosigned both")
+    if is_fork(receipt, old, new):
+        raise fork(file, checkpoint, receipt.checkpoint)
     require(
         not saved or saved.header == checkpoint.header, "11", "the proof starts from another checkpoint than --held"
     )
@@ -80,6 +78,14 @@ def names(members: Sequence[Message]) -> str:
     return ", ".join(visible(member.institution) for member in members) or "no member"
 
 
+def fork(file: Message, held: Message, other: Message) -> HistoryChanged:
+    earlier = cosigned(file, held)
+    both = names([member for raft_id, (member, _) in cosigned(file, other).items() if raft_id in earlier])
+    heights = [decode("Header", checkpoint.header).height for checkpoint in (held, other)]
+    blocks = f"the certified blocks {heights[0]} and {heights[1]}"
+    return HistoryChanged("fork", f"a fork: {blocks} contradict each other; {both} cosigned both")
+
+
 def behind(held: Message, newest: Message) -> IncompleteProof:
     return IncompleteProof(
         f"block {newest.height} is older than the held block {held.height}, which proves nothing about later blocks: "
@@ -95,8 +101,9 @@ def rollback(later: Message, earlier: Message, members: Sequence[Message]) -> Hi
 def check_held(file: Message, checkpoint: Message, newest: Certified, trace: Trace) -> Certified:
     """Step 2: did members of this history certify the held checkpoint?"""
     changes, chain_id = file.consistency.epoch_changes, newest.header.chain_id
-    header = decode("Header", checkpoint.header)
-    require(header.chain_id == chain_id, "11", "the held checkpoint is of another ledger")
+    is_own = decode("Header", checkpoint.header).chain_id == chain_id
+    require(is_own, "11", "the held checkpoint is of another ledger")
+    header = read_header(checkpoint.header, chain_id)
     require(len(checkpoint.cosignatures) <= MAX_MEMBERS, "11", "the held checkpoint has too many cosignatures")
     is_later = header.epoch > len(changes)
     if is_later or header.members_hash != domain("cairn v1 members", members_of(file, changes, header.epoch).raw):
@@ -150,8 +157,9 @@ def check_no_rollback(file: Message, *both: tuple[Message, Certified]) -> None:
         raise rollback(lower.header, higher.header, members)
 
 
-def exclude_each_other(old: Message, new: Message) -> bool:
-    """Step 4, for headers of which `old` is not the higher one."""
+def exclude_each_other(*headers: Message) -> bool:
+    """Step 4, for two headers in any order."""
+    old, new = sorted(headers, key=lambda header: header.height)
     if old.height == new.height:
         return bool(old.raw != new.raw)
     return bool(new.tree_size < old.tree_size or (new.tree_size == old.tree_size and new.log_root != old.log_root))
@@ -165,7 +173,9 @@ def is_fork(receipt: Message, old: Message, new: Message) -> bool:
     is_other = omits_root and len(receipt.other_root) == 32 and receipt.other_root != old.log_root
     require(not receipt.other_root or is_other, "11", "the proof has an other_root that proves no fork")
     if not has_path:
-        roots = None if path or (size == 0 and old.log_root != sha256(b"")) else (old.log_root, new.log_root)
+        # The empty path is valid for the root of no leaves, or for the new root if the sizes are equal.
+        old_root = new.log_root if size else sha256(b"")
+        roots = None if path else (old_root, new.log_root if new.tree_size else old_root)
     else:
         roots = compute_roots(size, new.tree_size, [receipt.other_root or old.log_root, *path] if omits_root else path)
     if roots and roots[1] == new.log_root:

@@ -14,6 +14,7 @@ import sys
 import tempfile
 import unittest
 from pathlib import Path
+from unittest import mock
 
 import cairn_verify
 from cairn_messages import InvalidProof, Message, decode, encode_field, open_file, walk
@@ -211,6 +212,18 @@ class CommandLineTest(unittest.TestCase):
             run = subprocess.run(program, check=False, capture_output=True, text=True)
             self.assertEqual((run.returncode, run.stdout), (2, ""))
             self.assertIn("needs cairn_lottery.py in the same directory", run.stderr)
+
+    def test_neither_the_encoding_of_the_output_nor_a_bug_makes_a_proof_invalid(self) -> None:
+        arguments = ["cairn_verify.py", str(RECEIPT), "--chain-id", CHAIN_ID.hex()]
+        for describe, status, printed in ((lambda _: ["有效"], 0, b"\\u6709\\u6548\n"), (None, 2, b"")):
+            output = io.BytesIO()
+            with (
+                mock.patch.multiple(sys, argv=arguments, stdout=io.TextIOWrapper(output, "cp1252"), stderr=io.StringIO()),
+                mock.patch("cairn_verify.describe", describe),
+            ):
+                self.assertEqual(cairn_verify.run(), status)
+                sys.stdout.flush()
+                self.assertEqual(output.getvalue(), printed)
 
     def test_old_versions_can_read_it_to_say_which_one_it_needs(self) -> None:
         source = Path(cairn_verify.__file__).read_text(encoding="utf-8")

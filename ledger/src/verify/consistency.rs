@@ -137,27 +137,61 @@ pub fn compare(
     }
     let old = held.header();
     let new = newest.header();
-    if new.height < old.height && !exclude_each_other(new, old) {
+    if contradict(old, new) {
+        return Err(fork(&held, &newest));
+    }
+    if let Some(change) = find_contradicting_change(chain, epochs, old, receipt) {
+        return Err(fork(&held, &change));
+    }
+    if new.height < old.height {
         return Err(ConsistencyError::Behind {
             held_height: old.height,
             height: new.height,
         });
     }
-    if new.height < old.height || exclude_each_other(old, new) || is_fork(&held, &newest, receipt)?
-    {
-        let is_in_held =
-            |member: &&v1::Member| held.signers().any(|other| other.raft_id == member.raft_id);
-        let both = newest.signers().filter(is_in_held);
-        return Err(ConsistencyError::Fork {
-            held_height: old.height,
-            height: new.height,
-            cosigned_both: both.map(|member| member.institution.clone()).collect(),
-        });
+    if is_fork(&held, &newest, receipt)? {
+        return Err(fork(&held, &newest));
     }
     Ok(Extension {
         held,
         checkpoint: newest,
     })
+}
+
+/// [`exclude_each_other`] for headers in any order.
+fn contradict(first: &v1::Header, second: &v1::Header) -> bool {
+    if first.height <= second.height {
+        exclude_each_other(first, second)
+    } else {
+        exclude_each_other(second, first)
+    }
+}
+
+/// The checkpoint of a change of members in the receipt, if no history has both that checkpoint and `held`.
+fn find_contradicting_change(
+    chain: &Chain,
+    epochs: &Epochs,
+    held: &v1::Header,
+    receipt: &v1::ConsistencyReceipt,
+) -> Option<CertifiedCheckpoint> {
+    receipt.epoch_changes.iter().find_map(|change| {
+        let checkpoint = change.checkpoint.as_ref()?;
+        let header = header::read(&chain.id, &checkpoint.header).ok()?;
+        contradict(held, &header).then(|| epochs.certify(checkpoint).ok())?
+    })
+}
+
+fn fork(held: &CertifiedCheckpoint, other: &CertifiedCheckpoint) -> ConsistencyError {
+    let is_in_held = |member: &&v1::Member| {
+        held.signers()
+            .any(|signer| signer.raft_id == member.raft_id)
+    };
+    let both = other.signers().filter(is_in_held);
+    ConsistencyError::Fork {
+        held_height: held.header().height,
+        height: other.header().height,
+        cosigned_both: both.map(|member| member.institution.clone()).collect(),
+    }
 }
 
 /// Whether the path is valid for another old root than the held one. Fails if it is valid for no root.

@@ -67,12 +67,24 @@ impl Members {
     }
 
     fn certify(&self, height: u64, log: &str, at_ms: u64) -> v1::Checkpoint {
-        let header = canonical::encode(&v1::Header {
+        self.certify_edited(height, log, at_ms, |_| {})
+    }
+
+    fn certify_edited(
+        &self,
+        height: u64,
+        log: &str,
+        at_ms: u64,
+        edit: impl FnOnce(&mut v1::Header),
+    ) -> v1::Checkpoint {
+        let mut header = v1::Header {
             height,
             tree_size: log.len() as u64,
             log_root: root(&leaves(log)),
             ..self.template.clone()
-        });
+        };
+        edit(&mut header);
+        let header = canonical::encode(&header);
         let last = self
             .changes
             .last()
@@ -139,6 +151,24 @@ fn cases() -> Vec<(&'static str, &'static str, v1::ConsistencyReceipt)> {
         receipt
     };
     let of_new_members = changed.certify(30, "abc", MONDAY_MS);
+    let change = changed.changes[0].checkpoint.as_ref().unwrap();
+    let change: v1::Header = canonical::decode(&change.header).unwrap();
+    let beside_change = first.certify(change.height, "a", MONDAY_MS);
+    let base = recovered.changes[0].checkpoint.as_ref().unwrap();
+    let base_header: v1::Header = canonical::decode(&base.header).unwrap();
+    let after_base = recovered.certify_edited(40, "", FRIDAY_MS, |header| {
+        header.tree_size = base_header.tree_size;
+        header.log_root = base_header.log_root;
+    });
+    let from_base = v1::ConsistencyReceipt {
+        checkpoint: Some(after_base),
+        ..recovered.receipt(base, 40, "", FRIDAY_MS)
+    };
+    let wrongly_empty = first.certify_edited(30, "a", MONDAY_MS, |header| header.tree_size = 0);
+    let short_hash =
+        changed.certify_edited(30, "abc", MONDAY_MS, |header| header.log_root.truncate(31));
+    let unknown_edition =
+        changed.certify_edited(30, "abc", MONDAY_MS, |header| header.rules_version = 999);
     vec![
         ("a longer log", "extends", later(&three, "abcdefg")),
         (
@@ -165,7 +195,7 @@ fn cases() -> Vec<(&'static str, &'static str, v1::ConsistencyReceipt)> {
         (
             "a disaster recovery kept the held block",
             "extends",
-            recovered.receipt(&early, 40, "abc", FRIDAY_MS),
+            from_base,
         ),
         ("an entry was replaced", "fork", later(&three, "abXdefg")),
         (
@@ -261,6 +291,26 @@ fn cases() -> Vec<(&'static str, &'static str, v1::ConsistencyReceipt)> {
                     receipt.held.as_mut().unwrap().cosignatures.truncate(1);
                 },
             ),
+        ),
+        (
+            "a change of members has another block of the held height",
+            "fork",
+            changed.receipt(&beside_change, 40, "abc", FRIDAY_MS),
+        ),
+        (
+            "the held log is empty, and has another root",
+            "fork",
+            later(&wrongly_empty, "abc"),
+        ),
+        (
+            "a held header of unknown members has a short hash",
+            "invalid",
+            first.receipt(&short_hash, 20, "ab", FRIDAY_MS),
+        ),
+        (
+            "a held header of unknown members has an unknown edition",
+            "invalid",
+            first.receipt(&unknown_edition, 20, "ab", FRIDAY_MS),
         ),
     ]
 }

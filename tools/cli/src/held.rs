@@ -81,14 +81,19 @@ pub fn rollback_across_change(
 
 /// The bytes of a proof or of saved responses. Windows PowerShell saves output as UTF-16, which is converted to UTF-8.
 pub fn read_proof(path: &Path) -> Result<Vec<u8>, Failure> {
-    let bytes = file::read(path, file::FileKind::Proof)?;
-    if !matches!(bytes[..], [0xff, 0xfe, ..] | [0xfe, 0xff, ..]) {
-        return Ok(bytes);
+    let mut bytes = file::read(path, file::FileKind::Proof)?;
+    let name = path.display();
+    if matches!(bytes[..], [0xff, 0xfe, ..] | [0xfe, 0xff, ..]) {
+        let text = text_file::decode(bytes, None);
+        let text = text.map_err(|flaw| Failure::invalid_proof(format!("{name}: {flaw}")))?;
+        bytes = text.into_bytes();
     }
-    let text = text_file::decode(bytes, None);
-    let text =
-        text.map_err(|flaw| Failure::invalid_proof(format!("{}: {flaw}", path.display())))?;
-    Ok(text.into_bytes())
+    if bytes.starts_with(b"HTTP/") {
+        return Err(Failure::usage(format!(
+            "{name} begins with HTTP headers: remove them, or run curl without -i"
+        )));
+    }
+    Ok(bytes)
 }
 
 /// A held checkpoint that a newer one is proven to extend.

@@ -3,7 +3,7 @@
 //! Unlike a proof file, a response may lack the genesis and changes of members. They come from further responses in the
 //! file, from `--genesis`, or else from a node that the user has named.
 
-use cairn_client::json::saved::{self, Saved};
+use cairn_client::json::saved::{self, Saved, SavedError};
 use cairn_client::session::{self, read_genesis};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::Hash;
@@ -15,7 +15,12 @@ use crate::held::unusable;
 
 /// Reads the responses in `text`, which must be of the ledger `pinned`, and adds what their proof lacks.
 pub async fn read(global: &Global, pinned: &Hash, text: &str) -> Result<(Chain, Saved), Failure> {
-    let mut saved = saved::read(text).map_err(unusable)?;
+    let mut saved = saved::read(text).map_err(|error| match error {
+        SavedError::Incomplete(message) => Failure::usage(format!(
+            "{message}. The JSON that cairn prints is not a proof: to save a proof with the CLI, use --out"
+        )),
+        error => unusable(error),
+    })?;
     if let Some(path) = global
         .genesis
         .as_ref()

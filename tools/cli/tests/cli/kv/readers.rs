@@ -306,3 +306,28 @@ fn a_link_has_the_authors_id_after_the_encoded_name() {
     let expected = cairn_office::print::qr::Qr::of(link).unwrap().svg();
     assert_eq!(fs::read_to_string(&svg).unwrap(), expected);
 }
+
+#[test]
+fn a_file_that_was_saved_in_the_wrong_way_is_not_called_an_invalid_proof() {
+    let mut ledger = Ledger::current();
+    record(&mut ledger, "valid", 1);
+    let node = Node::start(&ledger);
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("saved");
+    let file = path.to_str().unwrap();
+    let get = read_line("get");
+    let printed = json(&node.args(&words(&format!("{get} --out {file}"))));
+    let verify = node.args(&["proof", "verify", file]);
+    json(&verify);
+
+    let proof = std::fs::read_to_string(&path).unwrap();
+    let with_headers = format!("HTTP/1.1 200 OK\r\ncontent-type: text/plain\r\n\r\n{proof}");
+    for (content, advice) in [
+        (printed.to_string(), "--out"),
+        (with_headers, "HTTP headers"),
+    ] {
+        std::fs::write(&path, content).unwrap();
+        let error = fails(&verify, 2);
+        assert!(error.contains(advice), "{error}");
+    }
+}
