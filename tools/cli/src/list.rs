@@ -70,6 +70,11 @@ impl Workbook {
 }
 
 fn encoding(label: &str) -> Result<&'static Encoding, &'static str> {
+    // The Encoding Standard reads these as Windows-1252, in which any bytes are valid.
+    const ASCII_LABELS: [&str; 3] = ["ascii", "us-ascii", "ansi_x3.4-1968"];
+    if ASCII_LABELS.contains(&label.trim().to_ascii_lowercase().as_str()) {
+        return Err("use utf-8, which includes ASCII and refuses text in other encodings");
+    }
     Encoding::for_label_no_replacement(label.as_bytes()).ok_or(
         "use a label of the WHATWG Encoding Standard, such as utf-8, gb18030 or windows-1252",
     )

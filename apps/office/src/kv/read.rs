@@ -276,7 +276,9 @@ impl<'a> Reader<'a> {
         let columns = self.columns;
         let version = |heading: &str, place: Option<usize>| {
             let text = place.map(|at| columns.text(row, at));
-            let number = text.filter(|text| !text.is_empty()).map(str::parse::<u64>);
+            let number = text.filter(|text| !text.is_empty());
+            // Data tools write 1.0 if a column of whole numbers has empty cells.
+            let number = number.map(|text| text.strip_suffix(".0").unwrap_or(text).parse::<u64>());
             let invalid = |_| format!("{heading}: a whole number, 0 for a new name, or empty");
             number.transpose().map_err(invalid)
         };

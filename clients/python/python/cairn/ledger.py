@@ -571,12 +571,14 @@ def connect(
     `local=True` reads from a node's own state instead. A local read works without a quorum, but can miss the latest writes
     of other sessions. A `max_age` above 30 seconds, or None, implies local reads.
 
-    `ca` is the path of a CA certificate, which you need if the system does not trust a node's TLS certificate. For mutual
-    TLS, `certificate` holds the paths of the client's TLS certificate and private key.
+    `ca` is the path of a CA certificate, which you need if the system does not trust a node's TLS certificate. The default
+    is CAIRN_CA. For mutual TLS, `certificate` holds the paths of the client's TLS certificate and private key.
     """
     if nodes is None or isinstance(nodes, str):
         nodes = _setting("the address of a node", nodes, "CAIRN_NODE").split(",")
     pinned = _setting("the chain id", chain_id, "CAIRN_CHAIN_ID")
+    if ca is None:
+        ca = os.environ.get("CAIRN_CA") or None
     authority = None if ca is None else Path(ca).read_bytes()
     identity = None
     if certificate is not None:

@@ -75,7 +75,7 @@ fn a_list_is_checked_first_and_each_name_is_decided_by_itself() {
         json!([2, 0])
     );
     assert_eq!(counts("name,value\na,2\nb,\"x, y\"\nc,3\n"), json!([2, 1]));
-    let list = "name,value,if_version\na,9,1\nd,4,0\ne,5,\n";
+    let list = "name,value,if_version\na,9,1.0\nd,4,0\ne,5,\n";
     let (result, error) = put_list(&live, list, "--public", 1);
     assert_eq!(outcomes(&result), "conflicting new new");
     assert!(
@@ -216,7 +216,9 @@ fn a_list_in_another_encoding_is_refused_with_advice_that_works() {
         let flags = format!("--public --dry-run --encoding {encoding}");
         has_all(&table(&live, &list_line(&live, list, &flags), 0), &["5 €"]);
     }
-    put_list(&live, western, "--public --encoding western", 2);
+    for label in ["western", "ascii", "US-ASCII"] {
+        put_list(&live, western, &format!("--public --encoding {label}"), 2);
+    }
 
     // The flag would also change how the new list is read.
     let flags = format!("--public --previous {}", live.write("previous", western));
