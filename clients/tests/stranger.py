@@ -6,6 +6,7 @@ import base64
 import bisect
 import itertools
 import json
+import os
 import re
 import time
 from collections.abc import Iterable, Iterator
@@ -24,6 +25,7 @@ PERMISSION_DENIED = 7
 NO_KEYS = {"body_hash", "parent_hash", "signature", "nonce", "checkpoint", "certificate", "header", "receipt"}
 #: Names in registers, which anybody can guess.
 GUESSED_NAMES = ["batch/1"]
+IS_FULL = "CAIRN_TEST_FULL" in os.environ
 
 
 @dataclass(frozen=True)
@@ -220,7 +222,7 @@ class Stranger:
             self.answered.add(("HTTP", method.name))
 
     def ask_in_every_way(self, method: Method) -> None:
-        """Tries each value of each field that names something, and with those that exist, each number."""
+        """Tries each value of each field that names something, and each number. The two are also combined."""
         fields = MESSAGES[method.request]
         numbers = [field for field in fields if field.type in ("uint32", "uint64", "bool")]
         if {"namespace", "key"} <= {field.name for field in fields}:
@@ -235,7 +237,11 @@ class Stranger:
             if method.name in self.denied:
                 return
             for field in numbers if exists or not values else []:
-                for number in [] if values and field.alternative else self.numbers(field):
+                tried = [] if values and field.alternative else list(self.numbers(field))
+                if values and not IS_FULL:
+                    # Each id with each height and each leaf would take minutes.
+                    tried = sorted({*tried[:3], *tried[-1:]})
+                for number in tried:
                     self.ask(method, {**values, field.name: number})
 
     def ask(self, method: Method, values: dict) -> bool:

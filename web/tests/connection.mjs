@@ -2,7 +2,7 @@
 // has the testnet, the browser and a drawn lottery with a winner, once the tests before have run.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { test } from "./time-limit.mjs";
+import { extended, test } from "./time-limit.mjs";
 import { brotliCompressSync } from "node:zlib";
 import { transform } from "esbuild";
 import { HALL, PHONE, barriers, choose, open, shot } from "./browser.mjs";
@@ -97,7 +97,7 @@ export function connection(world) {
     await context.close();
   });
 
-  test("a hall without a connection shows what was proven, and since when; its clock does not matter", async () => {
+  extended("a hall without a connection shows what was proven, and since when; its clock does not matter", async () => {
     const id = await world.net.lottery({ title: "Flats", contribution_window_ms: 10 * MINUTE }, "freeze");
     for (const [size, screen] of [
       ["hall", HALL],
@@ -134,7 +134,7 @@ export function connection(world) {
     }
   });
 
-  test("a device that slept does not know the time that is left", async () => {
+  extended("a device that slept does not know the time that is left", async () => {
     const id = await world.net.lottery({ title: "Slept", contribution_window_ms: 10 * MINUTE }, "freeze");
     const context = await phone();
     // The clock goes on while the stopwatch stands still, as in some browsers.
@@ -250,7 +250,7 @@ export function connection(world) {
     await context.close();
   });
 
-  test("an attempt that nobody attends waits for the beacon's round, and is not lost", async () => {
+  extended("an attempt that nobody attends waits for the beacon's round, and is not lost", async () => {
     const id = await world.net.lottery({ title: "Unattended" }, "freeze");
     await world.net.pass(id, "contributions");
     await world.net.pass(id, "round");
@@ -261,7 +261,7 @@ export function connection(world) {
     await context.close();
   });
 
-  test("a lottery and its applicants name the organiser's other draw that is not certified", async () => {
+  extended("a lottery and its applicants name the organiser's other draw that is not certified", async () => {
     const other = await world.net.lottery({ title: "Abandoned", closed: true }, "publish");
     const chosen = await world.net.lottery({ title: "Chosen", closed: true }, "publish");
     const deed = ["--notary-key", `${world.net.folder}/keys/author-1.key`, "--document", world.net.write("deed.txt", "Chosen")];
@@ -278,7 +278,7 @@ export function connection(world) {
     await context.close();
   });
 
-  test("a contributor that is late is named, and a published result is not a confirmed one", async () => {
+  extended("a contributor that is late is named, and a published result is not a confirmed one", async () => {
     const late = await world.net.lottery({ title: "Late", closed: true }, "freeze");
     await world.net.pass(late, "contributions");
     const heard = await world.net.lottery(
@@ -335,7 +335,7 @@ export function connection(world) {
     await context.close();
   });
 
-  test("the page works below a path of a website, and if the first of its nodes is down", async (t) => {
+  extended("the page works below a path of a website, and if the first of its nodes is down", async (t) => {
     const below = await city(first());
     const down = await dead();
     const beside = await files(world.net.chain, [down.address, first()]);
@@ -373,7 +373,7 @@ export function connection(world) {
     await context.close();
   });
 
-  test("an old browser asks for an update, and a slow connection shows the page first", async () => {
+  extended("an old browser asks for an update, and a slow connection shows the page first", async () => {
     const whole = readFileSync("dist/index.html", "utf8");
     const [boot, main] = [...whole.matchAll(/<script>(.*?)<\/script>/gs)].map(([, text]) => text);
     // It fails for anything newer.

@@ -1,12 +1,12 @@
 // A winner's phone at a counter. `world` has the testnet.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { test } from "./time-limit.mjs";
+import { extended } from "./time-limit.mjs";
 import { ANSWERED, PHONE, barriers, choose, darken, film, launch, open, photograph, shot, visitors } from "./browser.mjs";
 import { MINUTE } from "./wait.mjs";
 
 export function counter(world) {
-  test("a winner scans the counter inside the page, and the tab keeps the receipt only as long as it is needed", async (t) => {
+  extended("a winner scans the counter inside the page, and the tab keeps the receipt only as long as it is needed", async (t) => {
     const { net } = world;
     const key = (name) => `${net.folder}/keys/${name}.key`;
     const id = await net.lottery({ title: "Vouchers", closed: true, contact: "Town hall", objection_window_ms: 0, redemption_window_ms: 600 * MINUTE }, "publish");

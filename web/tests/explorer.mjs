@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
-import { TAKES_PICTURE, test } from "./time-limit.mjs";
+import { TAKES_PICTURE, extended, test } from "./time-limit.mjs";
 import { ANSWERED, HALL, PHONE, barriers, open, shot } from "./browser.mjs";
 import { files, liar } from "./servers.mjs";
 
@@ -32,7 +32,7 @@ export function explorer(world) {
   const find = (page, wanted) =>
     answer(page, () => search(page, wanted));
 
-  test("the overview names members and policy, and every entry of the ledger has a page in Chinese", TAKES_PICTURE, async (t) => {
+  extended("the overview names members and policy, and every entry of the ledger has a page in Chinese", TAKES_PICTURE, async (t) => {
     await world.net.done;
     const page = await visit(t, `${first()}/#/log`, "zh-CN");
     await page.waitForSelector(".progress .shape");
@@ -82,7 +82,7 @@ export function explorer(world) {
     assert.deepEqual(page.errors, []);
   });
 
-  test("an entry is found by its number, its id and its document, and its proof convinces another program", async (t) => {
+  extended("an entry is found by its number, its id and its document, and its proof convinces another program", async (t) => {
     const { net } = world;
     // Its author is not in the genesis, and its length is no multiple of the pieces in which the page hashes.
     const clerk = `${net.data}/archive.key`;

@@ -1,7 +1,7 @@
 // A guard's device with a keyboard scanner, while nodes hang, the ledger stands still, or the device's clock is wrong. `world`
 // has the testnet, the browser, and a function that returns a green pass.
 import assert from "node:assert/strict";
-import { test } from "./time-limit.mjs";
+import { extended, test } from "./time-limit.mjs";
 import { CITIZEN, barriers, isOnScreen, open, shot } from "./browser.mjs";
 import { behind, files } from "./servers.mjs";
 import { MINUTE } from "./wait.mjs";
@@ -41,7 +41,7 @@ export function gate(world) {
     await shot(page, "gate-scanner");
   });
 
-  test("while the nodes hang, a gate works with its trust file, and every part has its title", async (t) => {
+  extended("while the nodes hang, a gate works with its trust file, and every part has its title", async (t) => {
     const pass = await world.greenPass();
     const context = await device(t);
     await context.clock.install();
@@ -61,7 +61,7 @@ export function gate(world) {
     }
   });
 
-  test("a gate says that a stopped ledger is behind, and does not mention the clock", async (t) => {
+  extended("a gate says that a stopped ledger is behind, and does not mention the clock", async (t) => {
     const stopped = await behind(world.net.nodes()[0]);
     const site = await files(world.net.chain, [stopped.address]);
     t.after(() => [stopped, site].forEach((server) => server.stop()));
@@ -85,7 +85,7 @@ export function gate(world) {
     }
   });
 
-  test("a gate blames a slow clock at once, and a fast clock when the ledger has gone on", async (t) => {
+  extended("a gate blames a slow clock at once, and a fast clock when the ledger has gone on", async (t) => {
     for (const [errorMs, said] of [[-150 * MINUTE, /clock is 2 h slow/], [150 * MINUTE, /clock is 2 h fast/]]) {
       const context = await device(t);
       await context.clock.setSystemTime(Date.now() + errorMs);

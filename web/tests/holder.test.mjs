@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { after, before, test } from "./time-limit.mjs";
+import { after, before, extended, test } from "./time-limit.mjs";
 import { CITIZEN, PHONE, barriers, closeAll, darken, launch, open, photograph, scanned, shot } from "./browser.mjs";
 import { Office } from "./desk.mjs";
 import { gate as atGate } from "./gate.mjs";
@@ -324,7 +324,7 @@ test("an old or a false answer never brings back a green pass, and neither does 
   await context.close();
 });
 
-test("a phone keeps a family's codes, loses none to a bad link, and renews them unasked", async () => {
+extended("a phone keeps a family's codes, loses none to a bad link, and renews them unasked", async () => {
   const [own, child] = [holders[3], holders[0]];
   const context = await phone("en-GB");
   await context.clock.install();
@@ -392,7 +392,7 @@ test("a phone keeps a family's codes, loses none to a bad link, and renews them 
   await context.close();
 });
 
-test("an office files an appeal by scanning the pass, and the phone follows it up to the correction", async () => {
+extended("an office files an appeal by scanning the pass, and the phone follows it up to the correction", async () => {
   const page = await open(await phone("zh-CN"), holders[0].link);
   await shows(page, "yellow");
   const pass = await photographed(page);
@@ -442,7 +442,7 @@ test("an office files an appeal by scanning the pass, and the phone follows it u
   await isUsable(page, "holder-corrected");
 });
 
-test("the list of orders starts with all authorities, and names status, legal basis and approver", async () => {
+extended("the list of orders starts with all authorities, and names status, legal basis and approver", async () => {
   const context = await browser.newContext({ viewport: { width: 1366, height: 768 }, locale: "zh-CN" });
   const page = await open(context, `${net.nodes()[0]}/#/orders`);
   const row = page.locator("tbody tr").filter({ hasText: "红码" }).filter({ hasText: "疾病预防控制中心" }).first();
@@ -455,7 +455,7 @@ test("the list of orders starts with all authorities, and names status, legal ba
   await context.close();
 });
 
-test("the day from which orders are listed begins at the reader's midnight, also after a reload", async (t) => {
+extended("the day from which orders are listed begins at the reader's midnight, also after a reload", async (t) => {
   const context = await browser.newContext({ ...CITIZEN, locale: "zh-CN" });
   t.after(() => context.close());
   const page = await open(context, `${net.nodes()[0]}/#/orders`);
@@ -470,7 +470,7 @@ test("the day from which orders are listed begins at the reader's midnight, also
   }
 });
 
-test("a holder reads who rejected an appeal, and who has to act where there are no appeals", async () => {
+extended("a holder reads who rejected an appeal, and who has to act where there are no appeals", async () => {
   const { link, code } = holders[2];
   const page = await open(await phone("zh-CN"), link);
   await shows(page, "red");
@@ -488,7 +488,7 @@ test("a holder reads who rejected an appeal, and who has to act where there are 
   await isUsable(page, "holder-no-appeals");
 });
 
-test("the holder of an expired code reads who can renew it, and a court reads its past statuses", async () => {
+extended("the holder of an expired code reads who can renew it, and a court reads its past statuses", async () => {
   const code = "e7".repeat(32);
   const out = join(net.data, "statuses.proof");
   await issue(code, 8_000);
@@ -512,7 +512,7 @@ async function issue(code, validMs = 72 * HOUR) {
   await net.lines("entry", "submit", draft);
 }
 
-test("a holder whose code expires before the order lapses reads the order's end, and who renews the code", async (t) => {
+extended("a holder whose code expires before the order lapses reads the order's end, and who renews the code", async (t) => {
   const code = "e8".repeat(32);
   await issue(code);
   await order(code, "yellow");
@@ -544,7 +544,7 @@ atGate({
   },
 });
 
-test("a gate without a network asks for a change of members, and scans it from a phone without one", async () => {
+extended("a gate without a network asks for a change of members, and scans it from a phone without one", async () => {
   const gates = [];
   for (const locale of Object.keys(WORDS)) {
     const gate = await open(await phone(locale), `${net.nodes()[0]}/#/gate`);
@@ -643,7 +643,7 @@ test("a node with old answers does not keep a gate from renewing its trust file"
   assert.deepEqual(gate.errors, []);
 });
 
-test("a holder who cannot appeal reads the present granters, and not those of the genesis", async () => {
+extended("a holder who cannot appeal reads the present granters, and not those of the genesis", async () => {
   const { members } = await net.cairn("member", "show");
   const { public_key } = await net.cairn("key", "new", "--purpose", "author", "--out", key("later-office"));
   const plan = net.write("office.toml", `[policy]\nthreshold = 4\n[[rotate]]\nraft_id = 4\noffice_key = "${public_key}"`);

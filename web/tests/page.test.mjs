@@ -1,7 +1,7 @@
 // What people do with the page, each way in a real browser against real nodes.
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
-import { TAKES_PICTURE, after, before, test } from "./time-limit.mjs";
+import { TAKES_PICTURE, after, before, extended, test } from "./time-limit.mjs";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { HALL, PHONE, barriers, choose, closeAll, film, launch, open, reopen, scanned, shot, visitors } from "./browser.mjs";
@@ -346,7 +346,7 @@ register(world);
 screens(world);
 
 // The last test, because its cluster replaces the demo's.
-test("a ledger that others went on with says so on every page", async () => {
+extended("a ledger that others went on with says so on every page", async () => {
   await closeAll();
   await net.stop();
   net = new Testnet("scenario");

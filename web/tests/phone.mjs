@@ -2,7 +2,7 @@
 // `world` has the testnet, the browser and a drawn lottery with a winner.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { test } from "./time-limit.mjs";
+import { extended, test } from "./time-limit.mjs";
 import { PHONE, barriers, choose, open, shot } from "./browser.mjs";
 
 export function phone(world) {
@@ -15,7 +15,7 @@ export function phone(world) {
   /** Numbers begin with 1, serials with 0. */
   const link = (serial) => `/n/${world.net.chain.slice(0, 8)}/${world.lottery.slice(0, 16)}/${serial + 1}`;
 
-  test("a message's link opens the result of its number, and one that is wrong never opens another", async (t) => {
+  extended("a message's link opens the result of its number, and one that is wrong never opens another", async (t) => {
     const context = await device(t);
     const [chain, lottery] = [world.net.chain, world.lottery];
     const other = (id) => id.replace(/^./, (digit) => (digit === "0" ? "1" : "0")).slice(0, 16);
@@ -82,7 +82,7 @@ export function phone(world) {
     assert.equal(await page.evaluate(() => localStorage.getItem("cairn.result")), null);
   });
 
-  test("the printed sheet opens as its file and as a picture", async (t) => {
+  extended("the printed sheet opens as its file and as a picture", async (t) => {
     const context = await device(t);
     const sheet = (await world.net.receipt(world.lottery, world.winner, "--page", first())).replace(/json$/, "html");
     const html = readFileSync(sheet, "utf8");

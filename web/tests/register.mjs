@@ -157,7 +157,7 @@ export function register(world) {
     await shot(alone, "licence-old", true);
   });
 
-  test("the same look-up again and Back show what holds now, with the changed field first", async (t) => {
+  extended("the same look-up again and Back show what holds now, with the changed field first", async (t) => {
     const number = "00731942";
     const licence = (Status) => JSON.stringify({ Holder: "Bakery", Address: "1 Harbour Street", Scope: "Food", Issued: "2025", "Valid until": "2030", Status });
     const page = await open(await device(t), `${first()}/#/register`);
@@ -187,7 +187,7 @@ export function register(world) {
     assert.deepEqual(page.errors, []);
   });
 
-  test("a number is found from the start page, the search box and the office, and namesakes are told apart", async (t) => {
+  extended("a number is found from the start page, the search box and the office, and namesakes are told apart", async (t) => {
     const { net } = world;
     const { public_key: namesake } = await net.cairn("key", "new", "--purpose", "author", "--out", key("namesake"));
     await decide(`entry = "author-register"\npublic_key = "${namesake}"\nname = "Citizen Service Centre"\nrole = "registrar"\n`);

@@ -2,7 +2,7 @@
 // lottery with a winner.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { test } from "./time-limit.mjs";
+import { extended, test } from "./time-limit.mjs";
 import { ANSWERED, CITIZEN, barriers, choose, isOnScreen, open, shot } from "./browser.mjs";
 import { linksIn } from "./visit.mjs";
 import { MINUTE } from "./wait.mjs";
@@ -24,7 +24,7 @@ export function reloads(world) {
   /** Waits until the page's final answer has these words. */
   const says = (page, words) => page.locator(ANSWERED, { hasText: words }).first().waitFor();
 
-  test("a reload shows this tab's result with its age, and then the nodes' present one", async (t) => {
+  extended("a reload shows this tab's result with its age, and then the nodes' present one", async (t) => {
     const winner = await receiptOf(world.winner);
     const loser = await receiptOf(world.loser);
     for (const [locale, won, lost, age] of [
@@ -88,7 +88,7 @@ export function reloads(world) {
     await says(page, `Number ${world.winner + 1}This number won`);
   });
 
-  test("a link that was opened while the nodes were down survives a reload, and its number outlasts the receipt", async (t) => {
+  extended("a link that was opened while the nodes were down survives a reload, and its number outlasts the receipt", async (t) => {
     const context = await device(t);
     await context.route(CALLS, (route) => route.abort());
     const page = await open(context, (await receiptOf(world.winner)).link);
@@ -106,7 +106,7 @@ export function reloads(world) {
     assert.equal(await page.evaluate(() => sessionStorage.getItem("cairn.receipt")), null);
   });
 
-  test("a reload and Back repeat the look-up of a number and of a document", async (t) => {
+  extended("a reload and Back repeat the look-up of a number and of a document", async (t) => {
     const { net } = world;
     const page = await open(await device(t), `${home()}#/lottery/${world.lottery}`);
     await page.fill("#serial", String(world.winner + 1));
@@ -126,7 +126,7 @@ export function reloads(world) {
     await says(page, "“late-deed.txt” existed by");
   });
 
-  test("every link opens with the punctuation of a message after it", async (t) => {
+  extended("every link opens with the punctuation of a message after it", async (t) => {
     const { lottery, winner, green, licence } = linksIn(await world.net.done);
     const page = await open(await device(t), home());
     for (const [link, part] of [

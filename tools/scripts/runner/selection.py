@@ -24,6 +24,7 @@ NEEDS = {
     "needs_root": [MOUNTS, NAMESPACES],
     "needs_softhsm": [SOFTHSM],
 }
+TEST_DIRECTORIES = ("*/tests", "*/*/tests")
 GUARD = re.compile(r"/// Guarded by `(\w+)`\.\s+(?:#\[.*\]\s+)+(?:async )?fn (\w+)")
 
 
@@ -46,7 +47,8 @@ class Test(NamedTuple):
 
 def guards() -> dict[str, str]:
     """The faster test that each test in the stage `extended` names in its comment."""
-    sources = (file.read_text(encoding="utf-8") for file in Path().glob("*/tests/**/*.rs"))
+    files = (file for directory in TEST_DIRECTORIES for file in Path().glob(f"{directory}/**/*.rs"))
+    sources = (file.read_text(encoding="utf-8") for file in files)
     return {test: guard for source in sources for guard, test in GUARD.findall(source)}
 
 

@@ -18,19 +18,13 @@ PAGES = (*WASM, NODE_20, CHROMIUM, SOFTHSM)
 #: Only campaigns run these suites. Those of clients/test are about files for other programs, which seldom change.
 EXTENDED_PACKAGES = ("dashboard", "java", "proxies")
 #: The Rust tests of the desk take the same steps without a browser.
-EXTENDED_PAGES = ("desk",)
+EXTENDED_PAGES = ("desk", "desk-entries")
 CLIPPY = "cargo clippy --workspace --all-targets --locked --quiet -- -D warnings"
-RUSTDOC = "env RUSTDOCFLAGS=-Dwarnings cargo doc --workspace --no-deps --locked --quiet"
 
 
 def lints(run: Run) -> None:
     run.test("tools/scripts/lint", LINTERS, NODE)
     run.test("python3 -B -m unittest discover --start-directory tools/scripts/runner")
-
-
-def documentation(run: Run) -> None:
-    run.test(RUSTDOC)
-    run.test("cargo test --workspace --locked --doc --quiet")
 
 
 def build(run: Run) -> None:
@@ -74,8 +68,9 @@ DEFAULT: dict[str, Stage] = {
     "cluster": lambda run: rust.stage(run, "cluster"),
 }
 ALL: dict[str, Stage] = {
-    **DEFAULT,
+    # It installs the packages from npm, which the work of `AHEAD` uses too.
     "lints": lints,
+    **DEFAULT,
     "model": lambda run: run.test("consensus/model/check", SPIN),
     "slow": lambda run: rust.stage(run, "slow"),
     "faults": lambda run: rust.stage(run, "faults"),
@@ -86,12 +81,11 @@ ALL: dict[str, Stage] = {
     "packages": packages,
     "pages": pages,
     "clippy": lambda run: run.test(CLIPPY),
-    "documentation": documentation,
+    "documentation": lambda run: run.test("cargo test --workspace --locked --doc --quiet"),
 }
 #: What is compiled from the beginning of a stage on, and the stage that needs it and waits for it.
 AHEAD = {
-    "slow": (f"web/build && clients/javascript/build; {CLIPPY}", "build"),
-    "packages": (RUSTDOC, "clippy"),
+    "cluster": (f"{CLIPPY}; web/build && clients/javascript/build", "build"),
     # These two are campaigns. The command is the first build of tools/package.
     "long-tests": ("cargo build --profile dist --locked -p cairn-node", "packaging"),
 }

@@ -241,8 +241,8 @@ class RunnerTest(unittest.TestCase):
             self.assertEqual(campaigns.read_progress(Path("progress")), (17, []))
         self.assertEqual(campaigns.say.call_count, 5)
 
-    def test_all_begins_with_the_default_and_has_every_stage_of_rust_tests(self):
-        self.assertEqual(stages.with_builds(list(stages.ALL))[: len(stages.DEFAULT)], list(stages.DEFAULT))
+    def test_all_has_the_default_stages_and_every_stage_of_rust_tests(self):
+        self.assertEqual([name for name in stages.ALL if name in stages.DEFAULT], list(stages.DEFAULT))
         self.assertEqual(set(selection.STAGES) & set(stages.DEFAULT), set(selection.DEFAULT_STAGES))
         self.assertEqual(set(selection.STAGES) & set(stages.ALL), set(selection.CI_STAGES))
         os.chdir(self.root)

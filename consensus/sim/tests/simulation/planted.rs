@@ -55,10 +55,11 @@ fn under_a_policy_that_only_detects_two_conflicting_certificates_are_caught() {
     println!("caught: {}", caught.expect_err("the checker must see it"));
 }
 
-mod slow {
+mod extended {
     use super::*;
 
     /// Some planted bugs of different kinds.
+    /// Guarded by `under_a_policy_that_only_detects_two_conflicting_certificates_are_caught`.
     #[test]
     fn planted_bugs_are_caught_within_their_budgets() {
         const QUICK: [Planted; 9] = [
