@@ -251,7 +251,7 @@ class Stranger:
         if "namespace" in values and fields:
             if fields["value"] is None:
                 # One of thousands of proofs of absence, whose file has all that gRPC would send.
-                return True
+                return IS_FULL
             self.filled.add(values["namespace"])
             self.learn(fields["value"])
         return self.grpc(method, values) is not None

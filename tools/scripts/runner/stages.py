@@ -19,6 +19,8 @@ PAGES = (*WASM, NODE_20, CHROMIUM, SOFTHSM)
 EXTENDED_PACKAGES = ("dashboard", "java", "proxies")
 #: The Rust tests of the desk take the same steps without a browser.
 EXTENDED_PAGES = ("desk", "desk-entries")
+#: With --all, this suite follows the pages in the second lane, so that both lanes take about as long.
+LONGEST_PACKAGE = "clients/test --no-build privacy"
 CLIPPY = "cargo clippy --workspace --all-targets --locked --quiet -- -D warnings"
 
 
@@ -46,9 +48,9 @@ def pages(run: Run) -> None:
         run.test(suite, *PAGES, is_repeatable=True)
 
 
-def begin_pages(run: Run) -> None:
-    if all(need.provide() for need in PAGES):
-        for suite in suites("web/test", "--quick"):
+def begin_second_lane(run: Run) -> None:
+    if all(need.provide() for need in (*PAGES, CURL, JQ)):
+        for suite in [*suites("web/test", "--quick"), LONGEST_PACKAGE]:
             run.second_lane.add(suite.split())
 
 
@@ -57,7 +59,7 @@ def packages(run: Run) -> None:
     GRPCURL.provide()
     NODE_20.provide()
     CHROMIUM.provide()
-    for suite in suites("clients/test"):
+    for suite in sorted(suites("clients/test"), key=lambda suite: suite == LONGEST_PACKAGE):
         run.test(suite, *WASM, CURL, JQ, is_repeatable=True)
 
 
@@ -115,7 +117,7 @@ def working_ahead(chosen: dict[str, Stage]) -> dict[str, Stage]:
                 run.begin_idle_work(ahead[name][0])
             # Both use the packages from npm, which `lints` has installed by now.
             if name == "packages" and list(chosen) == list(ALL):
-                begin_pages(run)
+                begin_second_lane(run)
             chosen[name](run)
 
         return stage

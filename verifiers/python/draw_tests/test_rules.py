@@ -129,6 +129,8 @@ class DishonestMembersTest(unittest.TestCase):
         with self.rejected("0.2.0/bicycles", "continues an attempt against which an objection was upheld") as record:
             change_body(record, "OBJECTION", serials=[])
             change_body(record, "RULING", decision=UPHELD)
+            ruling = record.entries.pop(record.entries.index(entry_of(record, "RULING")))
+            record.entries.insert(record.entries.index(entry_of(record, "BATCH_RESULT")), ruling)
 
     def test_a_ruling_before_the_applicants_could_respond(self) -> None:
         with self.rejected(BEACON, "before the applicants could respond") as record:

@@ -165,7 +165,7 @@ fn no_command_leaves_files_that_their_user_cannot_use_or_calls_them_damaged() {
         0,
         "cairn-node run 2> /dev/null & \
          until cairn-node status --alive > /dev/null 2>&1 || ! kill -0 $!; do sleep 0.1; done; \
-         grep -hE '^(Uid|Gid|Groups|CapPrm):' /proc/$!/task/*/status | sort -u; kill $!; wait",
+         grep -shE '^(Uid|Gid|Groups|CapPrm):' /proc/$!/task/*/status | sort -u; kill $!; wait",
     );
     let words = Vec::from_iter(status.split_whitespace());
     assert!(

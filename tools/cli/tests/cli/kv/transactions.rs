@@ -261,10 +261,10 @@ fn a_list_is_packed_by_count_and_by_size_and_an_atomic_one_has_to_fit() {
         &live,
         &format!("--from {wide} --overwrite --public"),
     )));
-    assert_eq!(
-        recorded_transactions(&live)[3..],
-        [(fitting, true), (1, true)]
-    );
+    // The two transactions are in flight together, so either can be recorded first.
+    let mut recorded = recorded_transactions(&live).split_off(3);
+    recorded.sort_unstable();
+    assert_eq!(recorded, [(1, true), (fitting, true)]);
 }
 
 #[test]
