@@ -17,8 +17,8 @@ WASM = (NODE, CLANG, WASM32)
 PAGES = (*WASM, NODE_20, CHROMIUM, SOFTHSM)
 #: Only campaigns run these suites. Those of clients/test are about files for other programs, which seldom change.
 EXTENDED_PACKAGES = ("dashboard", "java", "proxies")
-#: The Rust tests of the desk take the same steps without a browser.
-EXTENDED_PAGES = ("desk", "desk-entries")
+#: The Rust tests of the desk take the same steps without a browser. `holder`, `words` and `answers` also open the web UI.
+EXTENDED_PAGES = ("desk", "desk-entries", "page")
 #: With --all, this suite follows the pages in the second lane, so that both lanes take about as long.
 LONGEST_PACKAGE = "clients/test --no-build privacy"
 CLIPPY = "cargo clippy --workspace --all-targets --locked --quiet -- -D warnings"
