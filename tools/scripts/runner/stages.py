@@ -15,12 +15,12 @@ from run import Run, Stage
 
 WASM = (NODE, CLANG, WASM32)
 PAGES = (*WASM, NODE_20, CHROMIUM, SOFTHSM)
-#: Only campaigns run these suites. Those of clients/test are about files for other programs, which seldom change.
-EXTENDED_PACKAGES = ("dashboard", "java", "proxies")
+#: Only campaigns run these suites. `privacy` takes ten minutes, and the others test files that seldom change.
+EXTENDED_PACKAGES = ("dashboard", "java", "privacy", "proxies")
 #: The Rust tests of the desk take the same steps without a browser. `holder`, `words` and `answers` also open the web UI.
 EXTENDED_PAGES = ("desk", "desk-entries", "page")
 #: With --all, this suite follows the pages in the second lane, so that both lanes take about as long.
-LONGEST_PACKAGE = "clients/test --no-build privacy"
+LONGEST_PACKAGE = "clients/test --no-build javascript"
 CLIPPY = "cargo clippy --workspace --all-targets --locked --quiet -- -D warnings"
 
 
