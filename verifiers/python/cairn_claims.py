@@ -15,7 +15,7 @@ from cairn_facts import Facts
 from cairn_json import ENUMS, quoted, to_bytes, to_message, word
 from cairn_ledger import MAX_ENTRY_BYTES, by_key
 from cairn_map import NAMESPACES
-from cairn_messages import InvalidProof, Message, decode, walk
+from cairn_messages import InvalidProof, Message, decode
 
 PROSE = ("influence", "not_shown", "remark")  # sentences for people, which differ between releases
 ROLES = {number: word(name) for name, number in ENUMS["Role"].items()}
@@ -116,40 +116,3 @@ def check_entry(entry: Message, claims: Facts, receipt: Message, unproven: set[s
         if content := cairn_kv.decode_body("NamedValue", value):
             shown |= {"name": content.name, "value": content.value.hex(), "text": cairn_kv.as_text(content.value)}
     compare("entry.", claims, facts, unproven)
-
-
-def is_in_acts(log: bytes, acts: bytes) -> bool:
-    """Formats, section 15, "The acts of an authority": are these consecutive acts of the log?"""
-    fields: dict[int, list[Any]] = {1: [], 2: [], 3: [], 4: []}
-    for number, value in walk(acts):
-        fields[number].append(value)
-    first, leaves, before, after = sum(fields[1]), fields[2], fields[3], fields[4]
-    end, proven = first + len(leaves), decode("AuthorityLog", log)
-    if end > proven.size or len(leaves) > 4096 or sum(map(len, leaves)) > MAX_ENTRY_BYTES:
-        return False
-    heights = [*subtree_heights(0, first), *[0] * len(leaves), *subtree_heights(end, proven.size)]
-    hashes = [*before, *(blake3(b"\0" + leaf) for leaf in leaves), *after]
-    has_form = len(before) == len(subtree_heights(0, first)) and len(hashes) == len(heights)
-    if not has_form or any(len(node) != 32 for node in hashes):
-        return False
-    edge: list[tuple[int, bytes]] = []
-    for height, node in zip(heights, hashes):
-        while edge and edge[-1][0] == height:
-            height, node = height + 1, blake3(b"\1" + edge.pop()[1] + node)
-        edge.append((height, node))
-    root = edge.pop()[1] if edge else b""
-    while edge:
-        root = blake3(b"\1" + edge.pop()[1] + root)
-    return bool(root == proven.root)
-
-
-def subtree_heights(start: int, end: int) -> list[int]:
-    """The heights of the largest complete subtrees that cover these leaves, from the left."""
-    heights = []
-    while start < end:
-        height = (end - start).bit_length() - 1
-        if start:
-            height = min(height, (start & -start).bit_length() - 1)
-        heights.append(height)
-        start += 1 << height
-    return heights

@@ -9,6 +9,7 @@ from __future__ import annotations
 import functools
 from typing import Any, NamedTuple
 
+import cairn_acts
 import cairn_claims
 from cairn_claims import agree
 from cairn_crypto import domain
@@ -55,6 +56,8 @@ class Saved(NamedTuple):
     claims: Facts
     claimed: Message
     unproven: set[str]
+    #: The encoded range in the response of ListOrders, which is in the proven log.
+    acts: bytes | None
 
 
 class Response:
@@ -107,6 +110,7 @@ class Reader:
         #: Each has fields of a ProofFile.
         self.proofs: list[dict[str, Any]] = []
         self.claims: Facts = {}
+        self.acts: bytes | None = None
         self.unproven: set[str] = set()
 
     def add(self, response: Response) -> None:
@@ -141,6 +145,7 @@ class Reader:
             call, name = ("ListOrders", "log") if response.has("log") else ("GetMapProof", "receipt")
             receipt = complete("map_receipt", call, name)
             check_repeated_value(response, receipt)
+            self.read_acts(response, receipt)
             self.read_history(response, receipt, proof)
         elif "receipt" in proof or response.has("receipt.envelope"):
             complete("receipt", "GetReceipt", "receipt")
@@ -154,6 +159,14 @@ class Reader:
                 "next_from_version", response.take("ListVersions", "next_from_version") in (None, find_next(pages[-1]))
             )
         return proof
+
+    def read_acts(self, response: Response, receipt: Message) -> None:
+        if "range" in response.fields:
+            self.acts = response.take("ListOrders", "range")
+            log = receipt.proof.value
+            is_in_log = self.acts is None or cairn_acts.is_in_acts(log, self.acts)
+            agree("range", receipt.namespace == "acts of" and is_in_log)
+            agree("is_authority", not log or response.at("is_authority") is not False)
 
     def read_history(self, response: Response, receipt: Message, proof: dict[str, Any]) -> None:
         """A proof has all earlier states of a code or none, so those of one page among several are unproven."""
@@ -298,10 +311,6 @@ def check_repeated_value(response: Response, receipt: Message) -> None:
     for call, name, namespace in (("GetStatus", "state", "code"), ("GetLottery", "lottery", "lottery")):
         if name in response.fields:
             agree(name, (receipt.namespace, value or None) == (namespace, response.take(call, name)))
-    if "range" in response.fields:
-        acts = response.take("ListOrders", "range")
-        agree("range", receipt.namespace == "acts of" and (acts is None or cairn_claims.is_in_acts(value, acts)))
-        agree("is_authority", not value or response.at("is_authority") is not False)
 
 
 def read(text: bytes) -> Reader:
@@ -343,4 +352,4 @@ def open_responses(text: bytes) -> Saved:
         return decode("ProofFile", encode("ProofFile", fields))
 
     file = make_file(reader.later_pages)
-    return Saved(file, reader.claims, make_file([]) if reader.later_pages else file, reader.unproven)
+    return Saved(file, reader.claims, make_file([]) if reader.later_pages else file, reader.unproven, reader.acts)
