@@ -114,10 +114,10 @@ export function failover(world) {
     });
   });
 
-  test("every request accepts any age, and a bare address means TLS unless it is loopback", async (t) => {
+  test("a request has no header that needs a preflight, and a bare address means TLS unless it is loopback", async (t) => {
     const requests = [];
     t.mock.method(globalThis, "fetch", async (url, { headers }) => {
-      requests.push([url, headers["cairn-max-age"]]);
+      requests.push([url, headers]);
       throw new Error("no connection");
     });
     for (const [address, url, hasAdvice] of [
@@ -129,9 +129,21 @@ export function failover(world) {
       ["[::1]:7401", "http://[::1]:7401", false],
     ]) {
       const { message } = await cairn.connect(address, world.net.chain, { timeoutMs: 1 }).catch((error) => error);
-      assert.deepEqual(requests.pop(), [`${url}/api/v1/genesis`, "any"]);
+      assert.deepEqual(requests.pop(), [`${url}/api/v1/genesis`, {}]);
       assert.equal(message.includes(`write http://${address}`), hasAdvice, message);
     }
+  });
+
+  test("a read that a node refuses as stale is repeated for any age", async (t) => {
+    const ledger = await cairn.connect(world.net.nodes()[0], world.net.chain);
+    const original = globalThis.fetch;
+    const limits = [];
+    t.mock.method(globalThis, "fetch", async (url, options) => {
+      limits.push(options.headers["cairn-max-age"]);
+      return limits.length > 1 ? original(url, options) : Response.json({ reason: "OLD_ANSWER", code: "UNAVAILABLE", message: "stale" }, { status: 503 });
+    });
+    assert.equal((await ledger.get(world.net.key("author-1").publicKey, "never written")).state, "absent");
+    assert.deepEqual(limits.slice(0, 2), [undefined, "any"]);
   });
 
   test("a rejected entry is refused with the rule's reason, also by a node that reports it as a status", async (t) => {

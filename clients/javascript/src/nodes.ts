@@ -15,12 +15,17 @@ const ASIDE_MS = 3_000;
 const SILENT_MS = 10_000;
 /** The cause of an answer that lacks its proof. */
 export const WRONG_ANSWER = "WRONG_ANSWER";
-/** Nodes would refuse stale reads. This library verifies each certificate, so it judges the age itself. */
+/**
+ * This library verifies each certificate, so it judges the age itself. The header is sent only after a node has refused a
+ * stale read, because it makes a browser send a preflight request for every new URL.
+ */
 const ANY_AGE = { "cairn-max-age": "any" };
 const FIRST_PAUSE_MS = 50;
 const LAST_PAUSE_MS = 1_000;
 /** The reason with which a replica refuses what only members serve. */
 const MEMBERS_ONLY = "MEMBERS_ONLY";
+/** The reason with which a node refuses a stale read. */
+const OLD_ANSWER = "OLD_ANSWER";
 
 export type Question = {
   /** Such as `/api/v1/entries/17`. */
@@ -33,6 +38,8 @@ export type Question = {
   mayBeAbsent?: boolean;
   /** Whether it is asked only over TLS, or on this machine. */
   isPrivate?: boolean;
+  /** Whether the node is told to respond even if its certificate is stale. */
+  acceptsStale?: boolean;
   /** For an entry: is called after each attempt that may have left the entry with a node. */
   onDelivery?: () => void;
 };
@@ -248,7 +255,8 @@ export class Nodes {
     this.#members.add(node);
   }
 
-  async #once(node: string, { path, body, waitsMs = 0, isPrivate, onDelivery }: Question, until: number, timeFactor: number): Promise<string> {
+  async #once(node: string, question: Question, until: number, timeFactor: number): Promise<string> {
+    const { path, body, waitsMs = 0, isPrivate, acceptsStale, onDelivery } = question;
     if (isPrivate && !isPrivateUrl(node)) {
       throw new Usage(`restricted values are read only over TLS, or on the node's own machine, and ${node} is neither; specify a node with https://`);
     }
@@ -259,7 +267,7 @@ export class Nodes {
     const patience = Math.ceil(Math.max(1, Math.min(most, until - Date.now())));
     // The answer has to arrive before the patience ends.
     const waits = Math.ceil(Math.min(waitsMs, patience / 2));
-    const headers = waits ? { ...ANY_AGE, "grpc-timeout": `${waits}m` } : ANY_AGE;
+    const headers = { ...(acceptsStale ? ANY_AGE : {}), ...(waits ? { "grpc-timeout": `${waits}m` } : {}) };
     let received: Received | undefined;
     try {
       received = await send({ node, path, body, headers }, patience, this.lifetime);
@@ -279,6 +287,7 @@ export class Nodes {
       throw new Silence("no response in time");
     }
     if (!error) return received.text;
+    if (error.reason === OLD_ANSWER && !acceptsStale) return this.#once(node, { ...question, acceptsStale: true }, until, timeFactor);
     if (error.reason === MEMBERS_ONLY) this.#shownReplicas.add(node);
     throw error;
   }
