@@ -121,6 +121,21 @@ export function registers(world) {
     assert.equal(await ledger.draftTransaction(writes, key, { idempotencyKey: "batch 7" }), null);
   });
 
+  test("personal data in a new restricted name, and an erasure of all values, need an option", async () => {
+    const ledger = await connect();
+    const key = await newAuthor("Clinic");
+    const name = "patient/13800138000";
+    await assert.rejects(ledger.put(name, "positive", key, { public: false }), { reason: "NAME_GUESSABLE" });
+    await ledger.put(name, "positive", key, { public: false, allowGuessable: true });
+    assert.equal((await ledger.put(name, "negative", key, { public: false })).version, 2);
+
+    const erasure = { kind: "named-value", through_height: 1, before_ms: 1, legal_basis: "retention" };
+    const record = (options) => ledger.record("body-erasure", erasure, key, options);
+    await assert.rejects(record(), { reason: "BODIES_IN_USE" });
+    // With the option, the erasure reaches the node, which knows that this author is no granter.
+    await assert.rejects(record({ eraseInUse: true }), ({ reason }) => reason === "APPROVAL_MISSING" || reason === "ROLE_NOT_ALLOWED");
+  });
+
   test("a watch resumes from its cursor, and follows a key change and an erasure, as the log does", async () => {
     const ledger = await connect();
     const key = await newAuthor("Watched Office");

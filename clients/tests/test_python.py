@@ -162,6 +162,22 @@ class Package(LedgerTest):
         self.assertEqual([entry["author_id"] for entry in logged], [key.public_key] * 2)
         self.assertCountEqual([write["state"] for write in logged[0]["writes"]], ["present", "present", "withheld", "erased"])
 
+    def test_personal_data_in_a_new_name_and_the_erasure_of_a_latest_value_need_an_option(self) -> None:
+        ledger, key = self.ledger, self.new_author("Clinic")
+        with self.assertRaises(cairn.Refused) as raised:
+            ledger.put("patient/13800138000", "positive", key, public=False)
+        self.assertEqual(raised.exception.reason, "NAME_GUESSABLE")
+        written = ledger.put("patient/13800138000", "positive", key, public=False, allow_guessable=True)
+
+        height = next(iter(ledger.entries(written.leaf_index)))["height"]
+        erasure = {"kind": "named-value", "through_height": height, "before_ms": 1, "legal_basis": "retention"}
+        for call in (ledger.sign, ledger.record):
+            with self.assertRaisesRegex(cairn.CairnError, "latest version.*erase_in_use"):
+                call("body-erasure", erasure, self.notary)
+        ledger.sign("body-erasure", erasure, self.notary, erase_in_use=True)
+        # Orders' lists are a kind of which nothing is in use.
+        ledger.sign("body-erasure", erasure | {"kind": "status-chunk"}, self.notary)
+
     def test_a_restricted_value_is_never_taken_for_absent(self) -> None:
         values = {"batch/1": "passed", "batch/2": "failed"}
         for is_new in (True, False):

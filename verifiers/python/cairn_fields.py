@@ -119,7 +119,7 @@ message GetEntryStatusResponse { EntryStatus status = 1; repeated string awaited
 message GetGenesisResponse { bytes:Genesis genesis = 1; bytes chain_id = 2; }
 message GetCheckpointResponse { Checkpoint checkpoint = 1; ConsistencyProof consistency = 2; }
 message GetEpochChangesResponse { repeated EpochChange epoch_changes = 1; uint64 waiting_epoch = 2; }
-message GetLeaderStatusResponse { bool has_leader = 1; }
+message GetLeaderStatusResponse { bool has_leader = 1; repeated uint64 uncompared_members = 2; }
 message ListEquivocationsResponse { repeated Equivocation equivocations = 1; string next_page_token = 2; }
 message WatchCheckpointsResponse { Checkpoint checkpoint = 1; }
 message Entry { SignedEntry entry = 1; uint64 leaf_index = 2; uint64 height = 3; uint64 timestamp_ms = 4; bytes parent_hash = 5; bytes author_id = 6; bool body_erased = 7; repeated uint32 erased_values = 8; }

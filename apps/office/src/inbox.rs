@@ -3,21 +3,20 @@
 //! Only drafts and files with tags can be sent. [`read_file`] turns these into typed messages and refuses every other
 //! file, so a list of people cannot be sent in their place.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::path::Path;
 
-use bytes::Bytes;
 use cairn_admin::draft_state::{DraftState, Reader};
-use cairn_admin::{approvals, entries};
+use cairn_admin::{approvals, entries, register_review};
 use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::inbox::{self, Content, Credential, Received};
 use cairn_client::session::Session;
 use cairn_client::submit::{entry_id, is_checked, state_label};
 use cairn_client::{clock, drafts, file, single};
 use cairn_ledger::engine::kinds::default_visibility;
+use cairn_ledger::engine::outdated::DraftSummary;
 use cairn_ledger::entry::{Draft, Signer, read_draft};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::runtime::idempotency;
 use cairn_proto::v1::{self, DraftAction, EntryKind, EntryState};
 
 use crate::lottery::files::tag_files::{self, TagFileError};
@@ -31,7 +30,7 @@ pub struct SharedDraft {
     pub sent_ms: u64,
     /// The names of those who have refused it, each with the reason.
     pub refusals: Vec<(String, String)>,
-    /// Whether its author has withdrawn it.
+    /// Whether its author has withdrawn it, so that nobody may sign it.
     pub is_withdrawn: bool,
 }
 
@@ -98,42 +97,17 @@ pub async fn drafts_in(
                 let refusal = (message.sender_name.clone(), draft.reason.clone());
                 shared.refusals.push(refusal);
             }
-            DraftAction::Withdraw => shared.is_withdrawn = true,
+            DraftAction::Withdraw => shared.is_withdrawn = !ends_key_of(&entry, &message.sender),
             _ => shared.entry = inbox::combine(session, shared.entry.clone(), &entry).await?,
         }
     }
     Ok(all)
 }
 
-/// Sends the sender's own drafts, and returns their ids. If an earlier draft with the same content still waits for
-/// signatures, that draft's id is returned instead, so that a repeated command does not make anybody review it twice.
-pub async fn share_once(
-    session: &Session,
-    sender: &Credential,
-    entries: &[v1::SignedEntry],
-) -> Result<Vec<Hash>, Failure> {
-    let messages = inbox::fetch(session, sender, &BTreeSet::new()).await?;
-    let mut waiting = BTreeMap::new();
-    for draft in drafts_in(session, &messages.messages).await? {
-        if !draft.is_withdrawn && draft.refusals.is_empty() && !inbox::is_expired(&draft.entry)? {
-            waiting.insert(content_of(&draft.entry)?, entry_id(&draft.entry));
-        }
-    }
-    let mut ids = Vec::new();
-    for entry in entries {
-        if let Some(id) = waiting.get(&content_of(entry)?)
-            && session.entry_status(id).await?.state() != EntryState::Rejected
-        {
-            ids.push(*id);
-            continue;
-        }
-        let message = inbox::about_draft(entry, DraftAction::Share, "");
-        let what = format!("sending draft {} of {}", ids.len() + 1, entries.len());
-        let sent = inbox::send(session, sender, message).await;
-        sent.map_err(|failure| failure.during(&what))?;
-        ids.push(entry_id(entry));
-    }
-    Ok(ids)
+/// Whether a draft replaces or revokes the key of the author with this id. That author cannot stop such a draft,
+/// because a thief may hold the key.
+pub fn ends_key_of(entry: &v1::SignedEntry, author_id: &[u8]) -> bool {
+    DraftSummary::of(entry).is_some_and(|draft| draft.ends_key_of(author_id))
 }
 
 /// A draft with this kind and body that still waits for signatures, whoever has drafted it. An office that repeats a
@@ -169,14 +143,6 @@ pub async fn waiting_draft(
     Ok(None)
 }
 
-/// The author's key, the kind and the hash of the body, which two drafts of the same entry share.
-fn content_of(entry: &v1::SignedEntry) -> Result<(Bytes, i32, Bytes, Option<Bytes>), Failure> {
-    let envelope = drafts::envelope(entry)?;
-    // Drafts with different idempotency keys are different requests.
-    let nonce = Some(envelope.nonce).filter(|nonce| idempotency::is_keyed(nonce));
-    Ok((envelope.author, envelope.kind, envelope.body_hash, nonce))
-}
-
 /// The draft as its author signed it.
 pub fn without_approvals(entry: &v1::SignedEntry) -> v1::SignedEntry {
     let mut entry = entry.clone();
@@ -202,7 +168,7 @@ pub async fn sign(
     }
     clock::check_now(session).await?;
     entry = approvals::add(Some(session), &session.chain.id, entry, key).await?;
-    let mut awaited = session.check(&entry).await?;
+    let mut awaited = register_review::check(session, &entry).await?;
     if !awaited.is_empty() {
         let content = inbox::about_draft(&entry, DraftAction::Share, "");
         inbox::send(session, credential, content).await?;
@@ -254,6 +220,12 @@ pub async fn renew(
     if !inbox::is_expired(expired)? {
         let en = "this draft has not expired, and can still be signed";
         return refused(en, "这份草稿还没有过期，仍然可以签名。");
+    }
+    // A renewed draft is later than everything that has outdated this one.
+    if let Err(failure) = session.dry_run(expired).await
+        && failure.is_draft_outdated()
+    {
+        return Err(failure);
     }
     let (kind, visibility) = (envelope.kind(), envelope.visibility());
     let draft = Draft {

@@ -69,6 +69,11 @@ export type Recording = {
    * idempotency key and the same author key returns the first entry. If the fields differ, the later call throws `Refused`.
    */
   idempotencyKey?: string;
+  /**
+   * Permits a "body-erasure" of all register values, appeals or lists of orders up to a date. This library cannot check
+   * whether such bodies are still in use, so by default the call throws `Refused` with the reason "BODIES_IN_USE".
+   */
+  eraseInUse?: boolean;
 };
 
 /** The status of an entry. */
@@ -344,7 +349,15 @@ export class Ledger {
     if (typeof (isPublic ?? false) !== "boolean") throw new Usage("public must be true or false, or be omitted");
     const json = checked(Usage, () => JSON.stringify(fields));
     const want = () => this.#known.want(kind, json, isPublic, Date.now(), key.secret, Uint8Array.from(approvers));
-    return () => checked(Usage, want);
+    const erasesInUse = options.eraseInUse === true;
+    return () => {
+      const wanted = checked(Usage, want);
+      if (!erasesInUse && this.#known.mayEraseInUse(wanted)) {
+        const risk = "this erasure may cover latest values, undecided appeals or orders in force, which this library cannot check";
+        throw new Refused(`${risk}; draft it with the CLI, or pass { eraseInUse: true }`, "BODIES_IN_USE");
+      }
+      return wanted;
+    };
   }
 
   /**

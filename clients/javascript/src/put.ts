@@ -39,6 +39,11 @@ export type Putting = {
    */
   allowConfusable?: boolean;
   /**
+   * Creates a restricted name even if it contains an identity number, a mobile number or an email address. By default,
+   * the call throws `Refused` with the reason "NAME_GUESSABLE".
+   */
+  allowGuessable?: boolean;
+  /**
    * Writes a restricted value even if the ledger has no granters, and so can never erase it. By default, the call throws
    * `Refused` with the reason "LEDGER_CANNOT_ERASE".
    */
@@ -132,8 +137,8 @@ async function run(connection: Connection, writes: TransactionWrite[], key: Key,
 }
 
 function createCall({ known }: Connection, writes: TransactionWrite[], key: Key, options: TransactionOptions, mode: Mode): PutCall {
-  const { public: areAllPublic, idempotencyKey, allowConfusable, allowUnerasable, ...unknown } = { ...options };
-  none(unknown, "the options are public, idempotencyKey, allowConfusable, allowUnerasable, and for a single put ifVersion");
+  const { public: areAllPublic, idempotencyKey, allowConfusable, allowGuessable, allowUnerasable, ...unknown } = { ...options };
+  none(unknown, "the options are public, idempotencyKey, allowConfusable, allowGuessable, allowUnerasable, and for a single put ifVersion");
   if (!Array.isArray(writes)) throw new Usage("the values must be an array, each with name and value");
   if (mode !== "list" && writes.length === 0) throw new Usage("a transaction needs at least one write");
   if (idempotencyKey !== undefined) wellFormed("idempotencyKey", idempotencyKey);
@@ -148,7 +153,7 @@ function createCall({ known }: Connection, writes: TransactionWrite[], key: Key,
       const content = typeof value === "string" ? new TextEncoder().encode(wellFormed("the value", value)) : bytes("the value", value);
       values.add(wellFormed("the name", name), content, isPublic, ifVersion === undefined ? undefined : index("ifVersion", ifVersion));
     }
-    const settings = JSON.stringify({ mode, idempotencyKey, allowConfusable, allowUnerasable });
+    const settings = JSON.stringify({ mode, idempotencyKey, allowConfusable, allowGuessable, allowUnerasable });
     const seed = crypto.getRandomValues(new Uint8Array(32));
     return checked(Usage, () => new PutCall(known, values, key.secret, settings, Date.now(), seed));
   } finally {

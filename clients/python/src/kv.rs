@@ -39,6 +39,7 @@ pub struct PutRequest {
     idempotency_key: Option<String>,
     allow_confusable: bool,
     allow_unerasable: bool,
+    allow_guessable: bool,
 }
 
 /// Records the values.
@@ -91,6 +92,7 @@ fn run(
     let mut options = PutOptions::default();
     options.idempotency_key = request.idempotency_key.as_deref();
     options.allow_confusable = request.allow_confusable;
+    options.allow_guessable = request.allow_guessable;
     options.allow_unerasable = request.allow_unerasable;
     let writes = writes(request.values);
     // A long list has the timeout once for each thousand values.

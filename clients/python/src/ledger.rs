@@ -6,6 +6,7 @@ use cairn_client::failed_nodes::FailedNodes;
 use cairn_client::failure::Failure;
 use cairn_client::ids::EntryKey;
 use cairn_client::settings::{Settings, Tls};
+use cairn_client::single::FormOptions;
 use cairn_client::submit::entry_id;
 use cairn_client::{drafts, keyed, proofs, session, single, trust};
 use cairn_json::{pass, write};
@@ -23,6 +24,9 @@ use crate::key::Key;
 use crate::kv;
 use crate::offline::{decoded, dictionary, id};
 use crate::runtime::{UNLIMITED, WriteCall, log_warning, pass_error, raised, seconds, usage, wait};
+
+/// The kind of an entry, its fields as JSON, whether it is public, and whether it may erase what is in use.
+type Form = (String, String, Option<bool>, bool);
 
 /// The arguments of `connect`: the fields of `_Options` in `ledger.py`.
 #[derive(FromPyObject)]
@@ -128,18 +132,27 @@ impl Session {
     fn record(
         &self,
         py: Python<'_>,
-        entry: (String, String, Option<bool>),
+        entry: Form,
         author: &Key,
         approvers: Vec<PyRef<'_, Key>>,
         idempotency_key: Option<&str>,
     ) -> PyResult<String> {
-        let (kind, fields, public) = entry;
+        let (kind, fields, public, erase_in_use) = entry;
         let fields = dictionary(py, &fields)?;
         let approvers = keys(&approvers);
         let call = WriteCall::new(&self.session, idempotency_key);
         let session = &call.session;
         call.wait(py, session.timeout(), async {
-            let draft = single::draft_of(session, &kind, fields, public).await?;
+            let draft = single::draft_with(
+                session,
+                &kind,
+                fields,
+                FormOptions {
+                    public,
+                    erase_in_use,
+                },
+            )
+            .await?;
             if let Some(key) = idempotency_key {
                 let done = keyed::record(session, draft, &author.0, &approvers, key).await?;
                 return Ok(status_json(&done.status, done.is_new));
@@ -151,24 +164,25 @@ impl Session {
     }
 
     /// Signs an entry, which is another one each time. Others have time to approve it.
-    fn sign(
-        &self,
-        py: Python<'_>,
-        kind: &str,
-        fields: &str,
-        public: Option<bool>,
-        author: &Key,
-    ) -> PyResult<Vec<u8>> {
-        let draft = single::draft_of(&self.session, kind, dictionary(py, fields)?, public);
-        let draft = self.wait(py, draft)?;
-        let entry = drafts::compose(
-            &self.session,
-            draft.kind,
-            draft.visibility,
-            draft.body,
-            &author.0,
-        );
-        let entry = entry.map_err(|failure| raised(py, &failure))?;
+    fn sign(&self, py: Python<'_>, entry: Form, author: &Key) -> PyResult<Vec<u8>> {
+        let (kind, fields, public, erase_in_use) = entry;
+        let fields = dictionary(py, &fields)?;
+        let session = &self.session;
+        let entry = self.wait(py, async {
+            let draft = single::draft_with(
+                session,
+                &kind,
+                fields,
+                FormOptions {
+                    public,
+                    erase_in_use,
+                },
+            )
+            .await?;
+            let draft = drafts::prepare(&session.chain, draft.kind, draft.visibility, draft.body);
+            let draft = drafts::mark(session, draft).await?;
+            cairn_client::sign::sign_draft(&session.chain, draft, &author.0, &[])
+        })?;
         Ok(canonical::encode(&entry).to_vec())
     }
 

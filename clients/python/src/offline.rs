@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use cairn_client::file::{self, own_file};
 use cairn_client::ids::parse_hash;
+use cairn_client::result_kind::{ResultKind, expect_replaceable};
 use cairn_client::{drafts, private_file, proofs};
 use cairn_json::{proof, write};
 use cairn_ledger::apps::kv::recorded;
@@ -120,6 +121,14 @@ pub fn read_entry(py: Python<'_>, draft: &[u8]) -> PyResult<Vec<u8>> {
 )]
 pub fn save_draft(py: Python<'_>, path: PathBuf, entry: &[u8]) -> PyResult<()> {
     let entry = decoded(py, entry)?;
+    expect_replaceable(&path, &[ResultKind::DRAFT]).map_err(|failure| exists(&failure))?;
+    let is_lost = |old: v1::SignedEntry| old.signatures.len() > 1 && old.envelope != entry.envelope;
+    if path.is_file() && drafts::read(&path).is_ok_and(is_lost) {
+        let name = path.display();
+        return Err(exists(&format!(
+            "{name} is another draft that others have signed; choose another file"
+        )));
+    }
     let envelope: v1::Envelope = canonical::decode(&entry.envelope).unwrap_or_default();
     if recorded::is_register_write(envelope.kind()) {
         return drafts::write(&path, &entry).map_err(|failure| raised(py, &failure));
@@ -134,6 +143,7 @@ pub fn save_draft(py: Python<'_>, path: PathBuf, entry: &[u8]) -> PyResult<()> {
     reason = "a result, which does not depend on the old content"
 )]
 pub fn save_proof(py: Python<'_>, path: PathBuf, content: &[u8], chain_id: &str) -> PyResult<()> {
+    expect_replaceable(&path, &[ResultKind::PROOF]).map_err(|failure| exists(&failure))?;
     let proof = open_file(&id(py, "the chain id", chain_id)?, content);
     if file::is_stream(&path) || proof.is_ok_and(|proof| !proofs::is_private(&proof)) {
         return write_file(&path, content);
@@ -151,6 +161,10 @@ pub fn save_proof(py: Python<'_>, path: PathBuf, content: &[u8], chain_id: &str)
 )]
 fn write_file(path: &Path, content: &[u8]) -> PyResult<()> {
     file::replace(path, content).map_err(|error| not_written(&error, path))
+}
+
+fn exists(message: &dyn std::fmt::Display) -> PyErr {
+    pyo3::exceptions::PyFileExistsError::new_err(message.to_string())
 }
 
 fn not_written(error: &std::io::Error, path: &Path) -> PyErr {

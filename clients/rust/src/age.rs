@@ -35,7 +35,7 @@ pub struct Age {
 
 impl Age {
     /// The age of a response that arrives now.
-    pub(crate) fn now(as_of_ms: u64) -> Age {
+    pub fn now(as_of_ms: u64) -> Age {
         Age {
             as_of_ms,
             received_ms: system::now_ms(),
@@ -50,7 +50,7 @@ impl Age {
     /// Fails if the response is older than `max_age`. `None` accepts any age.
     ///
     /// A certificate from the future fails too, because a clock that is behind makes stale responses look recent.
-    pub(crate) fn check(self, max_age: Option<Duration>) -> Result<(), Failure> {
+    pub fn check(self, max_age: Option<Duration>) -> Result<(), Failure> {
         let distance_ms = self.received_ms.abs_diff(self.as_of_ms);
         if max_age.is_none_or(|max_age| Duration::from_millis(distance_ms) <= max_age) {
             return Ok(());
@@ -71,6 +71,17 @@ impl Age {
         Err(Failure::unknown(message).because(Cause::OldAnswer(self.as_of_ms)))
     }
 
+    /// Like [`Age::check`], for a proof that was saved earlier.
+    pub fn check_file(self, max_age: Duration) -> Result<(), Failure> {
+        self.check(Some(max_age)).map_err(|_| {
+            let limit = duration::label(max_age.as_secs().saturating_mul(1_000));
+            let message = format!(
+                "the proof is authentic, but it is {self}, and the limit for its age is {limit}"
+            );
+            Failure::failed(message).with_key(crate::cause_key::OLD_ANSWER)
+        })
+    }
+
     /// Turns a "not found" into "unknown" if this response is older than `max_age`: what was absent then may exist
     /// now. Other failures are returned unchanged.
     pub fn check_absence(self, failure: Failure, max_age: Option<Duration>) -> Failure {
@@ -81,6 +92,22 @@ impl Age {
             }
             _ => failure,
         }
+    }
+}
+
+impl std::fmt::Display for Age {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let distance = duration::label(self.received_ms.abs_diff(self.as_of_ms));
+        let direction = if self.as_of_ms > self.received_ms {
+            "ahead of this machine's clock"
+        } else {
+            "ago"
+        };
+        write!(
+            f,
+            "as of {} ({distance} {direction})",
+            timestamp(self.as_of_ms)
+        )
     }
 }
 

@@ -79,6 +79,8 @@ pub enum Cause {
     NeedsIntent(Intent),
     /// These names of a register are not at the versions that the writer expected.
     Conflict(Vec<String>),
+    /// The author's drafts with these ids still wait for approval, and have to be withdrawn first.
+    WaitingDrafts(Vec<Hash>),
     /// The step did what it could, and the message says what is left.
     Incomplete,
 }

@@ -6,6 +6,8 @@
 
 use crate::cause::Cause;
 
+pub use cairn_ledger::engine::outdated::{DRAFT_OUTDATED, DRAFT_WITHDRAWN};
+
 /// No node answered, and none gave a reason.
 pub(crate) const NO_ANSWER: &str = "NO_ANSWER";
 /// No node has a recent certificate, or a node is behind a state that the session has already seen.
@@ -71,6 +73,7 @@ keys! {
     Cause::WrongPin => "WRONG_PIN",
     Cause::PinLocked => "PIN_LOCKED",
     Cause::Form(_) => "NOT_A_DRAFT",
+    Cause::WaitingDrafts(_) => "DRAFT_WAITING",
     Cause::Incomplete => "INCOMPLETE",
 }
 

@@ -13,7 +13,7 @@ use cairn_ledger::apps::kv::{self, recorded};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::data::{admission, transaction};
 use cairn_ledger::encoding::{canonical, file as text_form};
-use cairn_ledger::entry::{self, Signer, draft_lifetime};
+use cairn_ledger::entry::{self, Signer, draft_lifetime, draft_mark};
 use cairn_ledger::governance::epochs::RestartBase;
 use cairn_ledger::hash::Hash;
 use cairn_proto::schema::Described;
@@ -53,13 +53,28 @@ pub fn prepare(
 ) -> entry::Draft {
     entry::Draft {
         visibility,
+        nonce: draft_mark::nonce(kind, None, system::random()),
         not_after_ms: system::now_ms().saturating_add(draft_lifetime::of(chain, kind)),
         ..new_draft(chain, kind, body)
     }
 }
 
-/// Adds an approval to a draft, if it is for this ledger and not signed with this key yet.
-pub fn sign(chain_id: &Hash, entry: &mut v1::SignedEntry, key: &dyn Signer) -> Result<(), Failure> {
+/// Notes the ledger's present size in a prepared draft. Nodes then need no clock to tell which changes came later.
+pub async fn mark(session: &Session, draft: entry::Draft) -> Result<entry::Draft, Failure> {
+    if draft_mark::outdated_by(draft.kind).is_empty() {
+        return Ok(draft);
+    }
+    // With a stale size, nodes refuse more, and never less.
+    let checkpoint = session.at_any_age().checkpoint_without_going_back().await?;
+    let tree_size = Some(checkpoint.header().tree_size);
+    Ok(entry::Draft {
+        nonce: draft_mark::nonce(draft.kind, tree_size, system::random()),
+        ..draft
+    })
+}
+
+/// Fails if the draft is for another ledger.
+pub fn expect_ledger(chain_id: &Hash, entry: &v1::SignedEntry) -> Result<(), Failure> {
     let meant = hex::encode(&envelope(entry)?.chain_id);
     if meant != chain_id.to_string() {
         return Err(Failure::failed(format!(
@@ -67,6 +82,12 @@ pub fn sign(chain_id: &Hash, entry: &mut v1::SignedEntry, key: &dyn Signer) -> R
         ))
         .in_chinese("这份草稿属于另一个账本，没有签名。请与起草单位核对账本编号。"));
     }
+    Ok(())
+}
+
+/// Adds an approval to a draft, if it is for this ledger and not signed with this key yet.
+pub fn sign(chain_id: &Hash, entry: &mut v1::SignedEntry, key: &dyn Signer) -> Result<(), Failure> {
+    expect_ledger(chain_id, entry)?;
     check_format(envelope(entry)?.kind(), &entry.body)?;
     let public_key = key.public_key();
     let mut signed = entry.signatures.iter();
@@ -150,11 +171,14 @@ pub fn merge(path: &Path, mut entry: v1::SignedEntry) -> Result<v1::SignedEntry,
     Ok(entry)
 }
 
-/// Writes a new draft. Replaces an existing file only if that file is a draft that only the author has signed.
+/// Writes a new draft. Replaces an existing file only if that file is empty, or a draft that only the author has signed.
 pub fn write_new(path: &Path, entry: &v1::SignedEntry) -> Result<(), Failure> {
     let locked = file::lock(path)?;
     let theirs = match file::FileKind::Entry.read(path) {
-        Ok(bytes) => !entry::read_draft(&bytes).is_ok_and(|draft| draft.signatures.len() < 2),
+        Ok(bytes) => {
+            !bytes.is_empty()
+                && !entry::read_draft(&bytes).is_ok_and(|draft| draft.signatures.len() < 2)
+        }
         Err(error) => error.kind() == std::io::ErrorKind::FileTooLarge,
     };
     if theirs {

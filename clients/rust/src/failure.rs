@@ -198,6 +198,14 @@ impl Failure {
         key.filter(|_| self.kind() == FailureKind::Refused)
     }
 
+    /// Whether a draft was refused because it is withdrawn, superseded, or older than a change of its subject.
+    pub fn is_draft_outdated(&self) -> bool {
+        matches!(
+            self.refused_for(),
+            Some(cause_key::DRAFT_OUTDATED | cause_key::DRAFT_WITHDRAWN)
+        )
+    }
+
     /// The last cause that was added, if there is one.
     pub fn cause(&self) -> Option<&Cause> {
         self.causes().last()

@@ -38,6 +38,8 @@ pub struct Received {
     pub id: Hash,
     /// The id of the author who sent it.
     pub sender: bytes::Bytes,
+    /// The key with which the sender signs entries.
+    pub sender_key: bytes::Bytes,
     /// The sender's registered name.
     pub sender_name: String,
     /// When it was sent, by the sender's clock.
@@ -200,6 +202,7 @@ async fn verify(
     Ok(is_valid.then_some(Received {
         id: message.id,
         sender: sender.id,
+        sender_key: message.sender_key,
         sender_name: sender.author.name,
         sent_ms: message.sent_ms,
         content: message.content,

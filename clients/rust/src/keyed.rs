@@ -19,7 +19,6 @@ use crate::index::{self, IndexSearch, RequiredAnswers};
 use crate::nodes::Backoff;
 use crate::session::Session;
 use crate::sign::sign_draft;
-use crate::single::{self, PreparedEntry};
 use crate::submit::reject_reason;
 use crate::{clock, system};
 
@@ -69,15 +68,11 @@ async fn find_or_record(
     let keyed = idempotency::keyed(&draft, nonce, lifetime_ms(&session.chain), system::random());
     let entry = sign_draft(&session.chain, keyed, author, approvers)?;
     let used = Some(reject_reason(RejectReason::IdempotencyKeyUsed));
-    match single::record(
-        session,
-        &PreparedEntry {
-            entry,
-            known: false,
-        },
-    )
-    .await
-    {
+    let submitted = async {
+        session.check(&entry).await?;
+        session.submit(&entry, v1::WaitFor::Certified).await
+    };
+    match submitted.await {
         Err(failure) if failure.refused_for() == used => {}
         done => {
             return done.map(|status| Recorded {

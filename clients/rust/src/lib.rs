@@ -114,6 +114,7 @@
 // | | `keyed` | one entry with an idempotency key, which is never recorded twice |
 // | | `kv/` | registers (key-value stores): writing, proving and listing values |
 // | | `evidence` | hashes of documents: recording and finding them |
+// | | `erasure` | what an erasure would delete although it is in use |
 // | | `drafts`, `form/` | entries that several parties sign; bodies as TOML |
 // | | `inbox` | drafts and other messages that travel through the nodes |
 // | | `sign` | preparing and signing an entry |
@@ -139,6 +140,7 @@
 // | | `bad_lines` | all bad lines of a list that was refused |
 // | | `cause_key` | the stable names of causes |
 // | | `file`, `irreplaceable` | replacing files without damage; files that no result may replace |
+// | | `result_kind` | the files that a result may replace |
 // | | `health_code` | the health code in a pass, a link or hex digits |
 // | | `private_file` | writing files that only their owner can read |
 // | | `ids`, `text` | what people type and read |
@@ -157,6 +159,7 @@ pub mod clock;
 pub mod close;
 pub mod drafts;
 pub mod entries;
+pub mod erasure;
 pub mod evidence;
 pub mod failed_nodes;
 pub mod failure;
@@ -179,6 +182,7 @@ pub mod outbox;
 pub mod private_file;
 pub mod progress;
 pub mod proofs;
+pub mod result_kind;
 pub mod session;
 pub mod settings;
 pub mod sign;

@@ -5,7 +5,9 @@
 //! quarter of the longest lifetime that the genesis allows, if that is shorter. For retries after a longer time, use
 //! `keyed`.
 
+use bytes::Bytes;
 use cairn_json::{lottery_rules, read, words};
+use cairn_ledger::apps::kv::guessable;
 use cairn_ledger::chain::NEWEST_RULES;
 use cairn_ledger::engine::kinds::chosen_visibility;
 use cairn_ledger::entry::{Draft, Signer, again};
@@ -15,7 +17,7 @@ use serde_json::{Map, Value};
 use crate::failure::Failure;
 use crate::session::Session;
 use crate::submit::entry_id;
-use crate::{clock, sign};
+use crate::{clock, erasure, sign};
 
 /// The most equal entries that are looked for. A node could call each of them rejected.
 const MAX_ATTEMPTS: u32 = 1_000;
@@ -106,6 +108,29 @@ pub async fn draft_of(
     fields: Map<String, Value>,
     public: Option<bool>,
 ) -> Result<Draft, Failure> {
+    let options = FormOptions {
+        public,
+        erase_in_use: false,
+    };
+    draft_with(session, kind, fields, options).await
+}
+
+/// The options of [`draft_with`].
+#[derive(Debug, Clone, Copy, Default)]
+pub struct FormOptions {
+    /// Whether everybody may read the body. By default, the kind determines that.
+    pub public: Option<bool>,
+    /// Lets the erasure of a whole kind cover latest values, undecided appeals, and the lists of orders in force.
+    pub erase_in_use: bool,
+}
+
+/// Like [`draft_of`], with options.
+pub async fn draft_with(
+    session: &Session,
+    kind: &str,
+    fields: Map<String, Value>,
+    options: FormOptions,
+) -> Result<Draft, Failure> {
     let kind = words::parse_form_kind(kind).map_err(Failure::usage)?;
     let genesis = &session.chain.genesis;
     let body = match kind.kind {
@@ -125,11 +150,27 @@ pub async fn draft_of(
         }
         _ => read::body(kind, fields),
     };
-    let body = body.map_err(Failure::usage)?.into();
-    let visibility = chosen_visibility(kind.kind, public);
+    let body = Bytes::from(body.map_err(Failure::usage)?);
+    let visibility = chosen_visibility(kind.kind, options.public);
+    refuse_guessable(kind.kind, visibility, &body)?;
+    if !options.erase_in_use {
+        Box::pin(erasure::refuse_in_use(session, kind.kind, &body)).await?;
+    }
     Ok(Draft {
         visibility,
         ..sign::new_draft(&session.chain, kind.kind, body)
+    })
+}
+
+/// Fails if a form creates a restricted name that contains personal data. Only a put can allow that.
+pub fn refuse_guessable(
+    kind: EntryKind,
+    visibility: v1::Visibility,
+    body: &Bytes,
+) -> Result<(), Failure> {
+    guessable::check_body(kind, visibility, body).map_err(|message| {
+        Failure::refused(guessable::NAME_GUESSABLE, message)
+            .in_chinese("名称中含有身份证号、手机号或电子邮箱。即使清除之后，任何人仍可验证对名称的猜测。请用案件编号作名称。")
     })
 }
 

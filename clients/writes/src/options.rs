@@ -37,6 +37,8 @@ pub struct Options {
     pub idempotency_key: Option<String>,
     /// Creates a name even if it looks like an existing name.
     pub allow_confusable: bool,
+    /// Creates a restricted name even if it contains an identity number, a mobile number or an email address.
+    pub allow_guessable: bool,
     /// Writes restricted values even if the ledger has no granters, and so can never erase them.
     pub allow_unerasable: bool,
     /// Submits a transaction without reading the register, if every value is public and has `if_version`. That saves

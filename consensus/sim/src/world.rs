@@ -384,6 +384,7 @@ impl World {
                 peer_id: Ledger::peer_id(node.keys),
                 map_cache_bytes: 64 << 20,
                 raft_disk: Arc::new(raft_disk),
+                is_copy: false,
                 ledger: Arc::new(ledger),
                 snapshots: self.setup.snapshots,
                 network: Arc::new(port.clone()),

@@ -19,7 +19,7 @@ mod cursors;
 mod messages;
 mod pages;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -33,6 +33,7 @@ use tokio::time::{Instant, sleep, timeout};
 use self::messages::{Certificates, Digest, Page, Request};
 pub(crate) use self::pages::Pages;
 use crate::damage::DataError;
+use crate::locked;
 use crate::network::{Lane, Network, NetworkError};
 use crate::peers::request_kind::RequestKind;
 use crate::threads::{Io, run_blocking};
@@ -91,6 +92,8 @@ pub(crate) struct CertificateSync {
     io: Io,
     /// Held while a request is answered. It is fair, so peers take turns.
     responding: Mutex<()>,
+    /// What was left after the last page, for each peer that has responded to the last request.
+    remaining: std::sync::Mutex<BTreeMap<u64, Remaining>>,
 }
 
 impl CertificateSync {
@@ -100,7 +103,24 @@ impl CertificateSync {
             network,
             io,
             responding: Mutex::default(),
+            remaining: std::sync::Mutex::default(),
         }
+    }
+
+    /// The peers with which further pages have to be compared, and this node if it has finished with none of them.
+    pub(crate) fn uncompared(&self) -> Vec<u64> {
+        let remaining = locked(&self.remaining);
+        let unfinished = remaining
+            .iter()
+            .filter(|(_, left)| **left == Remaining::Pages);
+        let mut members = Vec::from_iter(unfinished.map(|(peer, _)| *peer));
+        let has_finished = remaining
+            .values()
+            .any(|left| matches!(left, Remaining::NothingUpTo(_)));
+        if !members.is_empty() && !has_finished {
+            members.push(self.pages.me);
+        }
+        members
     }
 
     /// Compares certificates with every `reachable` node once this node is `ready`, until the runtime ends. That
@@ -121,6 +141,7 @@ impl CertificateSync {
             let peers = BTreeSet::from_iter(ids.filter(|id| *id != self.pages.me));
             if peers != current {
                 tasks.shutdown().await;
+                locked(&self.remaining).retain(|peer, _| peers.contains(peer));
                 for peer in &peers {
                     tasks.spawn(self.clone().follow(*peer));
                 }
@@ -141,11 +162,13 @@ impl CertificateSync {
                 Ok(remaining) => remaining,
                 Err(error) => {
                     tracing::debug!(member = peer, %error, "certificates were not compared");
+                    locked(&self.remaining).remove(&peer);
                     sleep(backoff).await;
                     backoff = (backoff * 2).min(MAX_BACKOFF);
                     continue;
                 }
             };
+            locked(&self.remaining).insert(peer, remaining);
             backoff = INTERVAL;
             if let Remaining::NothingUpTo(height) = remaining
                 && !is_logged

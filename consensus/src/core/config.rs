@@ -30,6 +30,8 @@ pub struct CoreConfig {
     pub peer_id: Bytes,
     /// The disk of the database `raft/`: log, vote, sign guard.
     pub raft_disk: Arc<dyn Disk>,
+    /// Whether `raft/` was copied since this node last ran. The rollback check then waits for all members.
+    pub is_copy: bool,
     /// The versions of the database `ledger/`: the state, and its snapshots.
     pub ledger: Arc<dyn DatabaseVersions>,
     /// The size of the cache for pages and values of the map.

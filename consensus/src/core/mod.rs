@@ -370,6 +370,17 @@ impl Core {
         quorum_monitor::cosigners(&self.shared)
     }
 
+    /// Whether this node votes and cosigns, because its rollback check has passed or its operator has vouched for it.
+    pub fn takes_part(&self) -> watch::Receiver<bool> {
+        self.shared.ready.subscribe()
+    }
+
+    /// The members that may hold early certificates which no other member has yet. This node is among them until it
+    /// has compared all of its certificates with one member.
+    pub fn uncompared_members(&self) -> Vec<u64> {
+        self.shared.certificate_sync.uncompared()
+    }
+
     /// Lets this node take part before its rollback check has passed, because its operator states that its
     /// disk was not restored. Returns the members that it keeps asking.
     pub async fn resume(&self) -> Result<Vec<u64>, ResumeError> {

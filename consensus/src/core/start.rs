@@ -395,6 +395,7 @@ fn rollback_check(config: &CoreConfig, ledger: &LedgerParts, raft: &RaftParts) -
         stopped: raft.stopped.clone(),
         started: Instant::now(),
         unanswered: watch::Sender::new(unanswered.collect()),
+        is_copy: config.is_copy,
         vouched: watch::Sender::new(false),
         recovery: watch::Sender::new(is_recovering.then(|| Recovery::Asking(Vec::new()))),
     }

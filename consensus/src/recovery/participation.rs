@@ -30,6 +30,8 @@ pub(crate) struct RollbackCheck {
     pub(crate) started: Instant,
     /// The members that the check waits for. It is empty once the check has passed.
     pub(crate) unanswered: watch::Sender<Vec<u64>>,
+    /// Whether the files are known to be a copy, which may or may not be an old one.
+    pub(crate) is_copy: bool,
     /// Whether the operator has vouched for the disk.
     pub(crate) vouched: watch::Sender<bool>,
     /// The step of a return after a lost disk.

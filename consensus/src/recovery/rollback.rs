@@ -15,6 +15,9 @@
 //! Two of three members would thus wait for the third after every restart. Under `detect_only`, the
 //! operator may vouch for the disk instead ([`RollbackCheck::resume`]), and the check goes on beside Raft.
 //!
+//! A node that knows its files to be a copy needs the answers of all members, because a majority of copies would
+//! otherwise confirm each other. Under every policy, its operator may vouch once the usual number has answered.
+//!
 //! The check costs a ledger with an odd number of members one tolerated failure during a restart. But nothing else
 //! would enforce that operators never restore `raft/`.
 
@@ -88,7 +91,11 @@ impl RollbackCheck {
             let (others, silent) = (survey.others(), survey.unanswered());
             // A recovering member has forgotten what it saw. It counts only if nobody else is left to ask.
             let answers = others.iter().filter_map(|id| survey.answers.get(id));
-            let needed = needed(others.len());
+            let needed = if self.is_copy {
+                others.len()
+            } else {
+                needed(others.len())
+            };
             if silent.is_empty() || answers.filter(|answer| !answer.recovering).count() >= needed {
                 break;
             }
@@ -147,11 +154,12 @@ impl RollbackCheck {
         let epochs = self.cosigner.epochs().borrow().clone();
         let members = epochs.newest().members.len();
         let answering = members.saturating_sub(self.unanswered.borrow().len());
-        if !epochs
+        let is_detect_only = epochs
             .newest()
             .policy
-            .is_some_and(|policy| policy.detect_only)
-        {
+            .is_some_and(|policy| policy.detect_only);
+        let has_usual_answers = answering > needed(members.saturating_sub(1));
+        if !(is_detect_only || self.is_copy && has_usual_answers) {
             Err(ResumeError::Policy)
         } else if self.cosigner.last_signed().is_none() || self.recovery.borrow().is_some() {
             Err(ResumeError::EmptyFolder)

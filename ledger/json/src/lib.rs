@@ -10,7 +10,8 @@
 //! - Messages: [`read`] encodes them from JSON, [`write`](mod@write) shows them as JSON.
 //! - Proofs: [`proof`] verifies a proof file and shows what it proves, with the facts of a [`code`], a [`lottery`] or
 //!   a name (`kv`), and values of the `map` as their messages. [`newer`] distinguishes a proof of a later release
-//!   from an invalid proof. [`saved`] finds the proof in responses that grpcurl or curl has saved.
+//!   from an invalid proof. [`saved`] finds the proof in responses that grpcurl or curl has saved, and [`acts`]
+//!   says which acts of an authority such a response contains.
 //! - Entries: [`mentions`] finds the authors that a body mentions, and [`log`] shows entries to an application that
 //!   reads the log.
 //! - Settings that the CLI and the client libraries share: [`lottery_rules`], [`gate_policy`].
@@ -20,6 +21,7 @@
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
+pub mod acts;
 pub mod code;
 pub mod duration;
 pub mod gate_policy;

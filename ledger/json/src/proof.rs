@@ -113,6 +113,9 @@ pub fn verify_at(
         }
         None => facts_of(&chain, &saved.file, opening, time)?,
     };
+    if let Some(acts) = crate::acts::Acts::of(&saved.file, saved.acts.as_ref()) {
+        facts[crate::acts::KEY] = serde_json::json!(acts);
+    }
     facts[UNPROVEN_KEY] = unproven_fields(&chain, &saved)
         .map_err(Unproven::Saved)?
         .into();

@@ -13,6 +13,10 @@ use crate::hash::{self, Hash};
 
 /// The largest message, in bytes.
 pub const MAX_MESSAGE_BYTES: usize = 2 << 20;
+/// The most messages of one author, not counting withdrawals.
+pub const MAX_AUTHOR_MESSAGES: usize = 256;
+/// The most bytes in the messages of one author, not counting withdrawals.
+pub const MAX_AUTHOR_BYTES: usize = 16 << 20;
 /// The longest reason of a refusal, in bytes.
 pub const MAX_REASON_BYTES: usize = 2_000;
 /// How long nodes keep a message.

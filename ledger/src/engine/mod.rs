@@ -6,10 +6,12 @@
 //! - `inbox_access`: who may send and read messages about drafts. The rules determine who has to
 //!   sign.
 //! - `index`: finds entries by kind, subject and signer.
+//! - `outdated`: whether a draft was withdrawn, superseded or overtaken by a recorded change.
 
 pub mod apply;
 pub mod genesis;
 pub mod inbox_access;
 pub mod index;
 pub mod kinds;
+pub mod outdated;
 pub mod own_values;

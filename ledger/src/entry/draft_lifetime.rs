@@ -1,7 +1,7 @@
 //! How long the parties have to sign a draft.
 //!
-//! A signature cannot be revoked, so anybody with a copy of a signed draft can submit it until it expires. Only
-//! routine decisions of several institutions get days. The rules enforce just the limit in the genesis.
+//! A signature cannot be revoked, so a dishonest member with a copy of a signed draft can record it until it expires.
+//! Only routine decisions of several institutions get days. The rules enforce just the limit in the genesis.
 
 use cairn_proto::v1::EntryKind;
 

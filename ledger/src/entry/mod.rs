@@ -2,10 +2,12 @@
 //!
 //! A signature covers chain id, purpose and envelope, so it cannot be reused on another ledger or for
 //! another purpose. Valid keys are defined in `ed25519`, well-formed entries in `admission`, and
-//! rules in `apply`. `draft_lifetime` defines when a new draft expires.
+//! rules in `apply`. `draft_lifetime` defines when a new draft expires, and `draft_mark` records
+//! which state the draft was written for.
 
 pub mod again;
 pub mod draft_lifetime;
+pub mod draft_mark;
 mod signer;
 
 use std::convert::Infallible;

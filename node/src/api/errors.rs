@@ -308,6 +308,12 @@ pub fn no_view() -> Status {
         .into()
 }
 
+/// The error of a node whose index has not caught up with its log.
+pub fn index_not_ready() -> Status {
+    let message = "this node is still building its index: try another node, or use ListEntries";
+    Failure::new(Code::Unavailable, reason::INDEX_NOT_READY, message).into()
+}
+
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {

@@ -202,11 +202,19 @@ impl ApiServer {
             true => RestrictedAccess::Shown(self.audit_log.clone()),
             false => RestrictedAccess::Withheld,
         };
+        let drafts = backend.core().zip(self.member.as_ref());
+        let drafts = drafts.map(|(core, member)| services::draft_check::DraftCheck {
+            core: core.clone(),
+            chain: chain.clone(),
+            inbox: member.inbox.clone(),
+            index: member.index.clone(),
+        });
         let ledger = ledger::LedgerApi::new(
             backend.clone(),
             chain.clone(),
             self.stop.clone(),
             restricted.clone(),
+            drafts,
         );
         let lotteries = lottery::LotteryApi::new(backend.clone());
         let codes = code::CodeApi::new(backend.clone(), restricted.clone());

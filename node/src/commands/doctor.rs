@@ -20,7 +20,7 @@ use super::{diagnosis, one_way};
 use crate::cause::{self, Cause};
 use crate::config::{Config, Flags, FollowConfig, MemberConfig, Role};
 use crate::disk::data_folder::recorded_members;
-use crate::disk::{self, mount};
+use crate::disk::{self, mount, old_data};
 use crate::monitoring::deployment::Deployment;
 use crate::monitoring::remedy::Remedy;
 use crate::monitoring::{
@@ -229,6 +229,7 @@ fn run_checks(config: &Config, report: &mut Report) -> anyhow::Result<()> {
             if let Some((cause, warning)) = next_keys::warning(config) {
                 report.add(CHECK, "keys", warning, Some(cause));
             }
+            check_set_aside(&config.data, report);
             check_backups(&config.data, report);
             for finding in witnesses::findings(config) {
                 match finding {
@@ -242,6 +243,17 @@ fn run_checks(config: &Config, report: &mut Report) -> anyhow::Result<()> {
         Role::Replica(follow) => runtime.block_on(check_replica(config, follow, report)),
     }
     Ok(())
+}
+
+fn check_set_aside(data: &Path, report: &mut Report) {
+    for directory in old_data::find_set_aside(data).unwrap_or_default() {
+        let warning = format!(
+            "{} has data that a repair or a recovery has set aside, which no erasure reaches. Delete it when you no \
+             longer need it",
+            quoted_path(&directory)
+        );
+        report.add(CHECK, "old data", warning, None);
+    }
 }
 
 /// No finding is a failure: the node works without backups, and its operator may rely on those of others.

@@ -256,16 +256,16 @@ enum Command {
     },
     /// Let the running node take part even though too few members have responded to its rollback check
     #[command(
-        after_help = "Requires a quorum policy with detect_only, and responses from a majority of the members. The \
-                      command applies until the node stops. The node keeps querying the other members, and stops \
+        after_help = "Requires responses from a majority of the members, and either a quorum policy with detect_only or a \
+                      data directory that was copied, for example to a new disk. The node keeps querying the other members, and stops \
                       taking part if one of them shows that the node's data are an old copy.\n\n  cairn-node resume \
                       --disk-not-restored --config node.toml"
     )]
     Resume {
         #[command(flatten)]
         flags: Flags,
-        /// Confirm that the data directory is as the node left it, and was not restored from a copy or a machine
-        /// snapshot
+        /// Confirm that the data directory has everything that the node has written, and was not restored from an
+        /// older copy or a machine snapshot
         #[arg(long, required = true)]
         disk_not_restored: bool,
     },

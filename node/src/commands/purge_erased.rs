@@ -73,7 +73,7 @@ pub async fn run(config: &Config, timeout: Duration) -> anyhow::Result<()> {
     }
 }
 
-/// The node never changes what was set aside, because that may be the only copy of blocks that the ledger has dropped.
+/// The node keeps what was set aside unless the ledger has its blocks, because it may be the only copy of them.
 fn check_nothing_is_set_aside(data: &Path) -> anyhow::Result<()> {
     let directories = old_data::find_set_aside(data)?;
     let names = Vec::from_iter(directories.iter().map(|path| quoted_path(path)));

@@ -93,6 +93,17 @@ impl Setup {
         self.check()?;
         if self.membership_status() == MembershipStatus::NotListed {
             let Some(raft_id) = self.prepared_number(&answers) else {
+                // One stranger may be a wrong address.
+                if answers.by_member.is_empty()
+                    && answers.strangers > 1
+                    && mount::is_unused(&self.data)
+                {
+                    return Err(Cause::DataLost.error(format!(
+                        "this node has no data, so it knows only the keys in the genesis, and the members have rotated \
+                         those keys since. A new member starts with cairn-node restore. Otherwise, {}",
+                        mount::advice(&self.data)
+                    )));
+                }
                 bail!(self.not_listed(Some(&answers)));
             };
             self.settings.raft_id = raft_id;

@@ -217,6 +217,12 @@ pub fn owner(data: &Path) -> Option<u64> {
         .ok()
 }
 
+/// The id of the chain that the folder belongs to. `None`: it is unused, or cannot be read.
+pub fn chain_id(data: &Path) -> Option<Hash> {
+    let identity = own_file::read_to_string(data.join("identity")).ok()?;
+    Hash::from_slice(&hex::decode(identity.split_whitespace().last()?).ok()?)
+}
+
 /// The file with the numbers of the members, for commands that must not open the databases.
 const MEMBERS: &str = "members";
 

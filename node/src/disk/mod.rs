@@ -4,7 +4,8 @@
 //! - `data_folder`: who owns the data directory, and its lock.
 //! - `backup_lock`: the lock that backups and restores hold.
 //! - `last_runs`: the results of the last backup, verification and rehearsal.
-//! - `old_data`: moves data aside that no node may use again.
+//! - `old_data`: moves data aside that no node may use again, and deletes it when that is safe.
+//! - `origin`: whether the Raft log is a copy.
 //! - `owners`: files of other users.
 //! - `scrubber`: looks for damage in the background.
 //! - `damage`: findings in the state that outlast a process, and the tables that a backup could replace.
@@ -19,6 +20,7 @@ pub mod integrity;
 pub mod last_runs;
 pub mod mount;
 pub mod old_data;
+pub mod origin;
 pub mod owners;
 pub mod scrubber;
 pub mod usage;

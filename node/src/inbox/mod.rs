@@ -17,11 +17,13 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use bytes::Bytes;
 use cairn_consensus::Core;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::data::inbox::{self, CLOCK_TOLERANCE_MS, LIFETIME_MS};
 use cairn_ledger::data::records;
 use cairn_ledger::engine::inbox_access::{self, Caller, Denied};
+use cairn_ledger::engine::outdated::SentDraft;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::runtime::signers;
 use cairn_proto::v1;
@@ -125,6 +127,11 @@ impl Inbox {
         }
         let stored = self.blocking(move |inbox| Ok(inbox.read(&id)));
         Ok(stored.await?.and_then(|stored| stored.message))
+    }
+
+    /// The messages that the author with this key has sent about its own drafts.
+    pub fn drafts_of(&self, key: &Bytes) -> Vec<Arc<SentDraft>> {
+        self.store.drafts_of(key)
     }
 
     /// A stored message. Restricted values are withheld as soon as their draft is obsolete, because they may be erased

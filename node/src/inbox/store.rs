@@ -7,12 +7,15 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use bytes::Bytes;
 use cairn_files::{create_private_folder, own_file, private_file, sync_folder};
-use cairn_ledger::data::inbox::{self, Content, LIFETIME_MS, Message};
+use cairn_ledger::data::inbox::{
+    self, Content, LIFETIME_MS, MAX_AUTHOR_BYTES, MAX_AUTHOR_MESSAGES, Message,
+};
 use cairn_ledger::engine::inbox_access::{Caller, Readers};
+use cairn_ledger::engine::outdated::SentDraft;
 use cairn_ledger::hash::{self, Hash};
 use cairn_proto::v1::StoredInboxMessage;
 use prost::Message as _;
@@ -22,7 +25,7 @@ use super::restricted::RestrictedDraft;
 /// How much may be stored.
 #[derive(Debug, Clone, Copy)]
 pub struct Limits {
-    /// Messages and bytes of one author.
+    /// Messages and bytes of one author. With withdrawals, which contain their drafts, an author may have twice as much.
     pub author: (usize, usize),
     /// Messages and bytes of all authors.
     pub node: (usize, usize),
@@ -31,7 +34,7 @@ pub struct Limits {
 impl Limits {
     /// The same on all nodes, so that each can hold what another has accepted.
     pub const DEFAULT: Limits = Limits {
-        author: (256, 16 << 20),
+        author: (MAX_AUTHOR_MESSAGES, MAX_AUTHOR_BYTES),
         node: (50_000, 512 << 20),
     };
 }
@@ -41,8 +44,8 @@ impl Limits {
 pub enum StoreError {
     /// The sender has reached its limit.
     #[error(
-        "an author may have {0} messages with {1} bytes in the inbox; messages are deleted when their drafts are \
-         recorded, or after seven days. Until then, send files by mail"
+        "an author may have {0} messages with {1} bytes in the inbox; a draft makes room when it is recorded or \
+         withdrawn, or after seven days"
     )]
     AuthorLimit(usize, usize),
     /// The node has reached its limit.
@@ -78,6 +81,8 @@ pub struct Summary {
     pub subject: Hash,
     pub sender_key: Bytes,
     pub restricted: Option<RestrictedDraft>,
+    /// The draft, if its own author has sent this message.
+    own_draft: Option<Arc<SentDraft>>,
     id: Hash,
     sender: Bytes,
     sent_ms: u64,
@@ -102,6 +107,7 @@ impl Summary {
                 Content::Draft(draft) => draft.entry.as_ref().and_then(RestrictedDraft::of),
                 Content::Tags(_) | Content::Card(_) => None,
             },
+            own_draft: SentDraft::of(message).map(Arc::new),
             id: message.id,
             sender: copy(&stored.sender),
             sent_ms: message.sent_ms,
@@ -117,6 +123,11 @@ impl Summary {
     /// Whether its lifetime is over.
     pub fn is_expired(&self, now_ms: u64) -> bool {
         self.sent_ms.saturating_add(LIFETIME_MS) <= now_ms
+    }
+
+    /// The draft that the message withdraws, if any.
+    fn withdrawn(&self) -> Option<&SentDraft> {
+        self.own_draft.as_deref().filter(|sent| sent.is_withdrawn)
     }
 
     /// Of two messages with the same topic, only the later one is kept.
@@ -135,6 +146,9 @@ pub struct Store {
     folder: PathBuf,
     limits: Limits,
     index: Mutex<BTreeMap<Hash, Summary>>,
+    /// The authors' messages about their own drafts, by the author's key and the message's id. Every submission
+    /// looks here, so it must not scan the index.
+    own_drafts: Mutex<BTreeMap<(Bytes, Hash), Arc<SentDraft>>>,
     /// Held while a message is added, so that readers of the index never wait for the disk.
     adding: Mutex<()>,
 }
@@ -150,6 +164,7 @@ impl Store {
             folder: folder.to_owned(),
             limits,
             index: Mutex::default(),
+            own_drafts: Mutex::default(),
             adding: Mutex::default(),
         };
         let mut found = Vec::new();
@@ -170,13 +185,13 @@ impl Store {
             if let Some(replaced) = latest.insert(topic, summary.id) {
                 store.remove(&replaced);
             }
-            lock(&store.index).insert(summary.id, summary);
+            store.insert(summary);
         }
         Ok(store)
     }
 
     /// Stores a message, in place of the sender's earlier one with the same topic. At a limit, the sender's
-    /// obsolete messages make room.
+    /// obsolete messages make room, and so do withdrawals of drafts that have expired.
     pub fn put(
         &self,
         new: Summary,
@@ -193,14 +208,18 @@ impl Store {
             _ => {}
         }
         if self.check_room(&new).is_err() {
-            self.remove_if(|old| old.sender == new.sender && is_obsolete(old));
+            let has_expired = |sent: &SentDraft| sent.draft.envelope.not_after_ms < new.sent_ms;
+            self.remove_if(|old| {
+                old.sender == new.sender
+                    && (is_obsolete(old) || old.withdrawn().is_some_and(has_expired))
+            });
             self.check_room(&new)?;
         }
         if let Err(error) = self.write_file(&new.id, stored) {
             self.remove(&new.id);
             return Err(error.into());
         }
-        lock(&self.index).insert(new.id, new);
+        self.insert(new);
         if let Some((_, replaced)) = earlier {
             self.remove(&replaced);
         }
@@ -216,7 +235,16 @@ impl Store {
             used.0 <= messages && used.1 <= bytes
         };
         let Limits { author, node } = self.limits;
-        if !fits(author, &|old| old.sender == new.sender) {
+        let is_own = |old: &Summary| old.sender == new.sender;
+        let has_room = if new.withdrawn().is_some() {
+            // A withdrawal that replaces its draft needs no further room, and must never fail.
+            index.values().any(|old| old.topic() == new.topic())
+                || fits((2 * author.0, 2 * author.1), &is_own)
+        } else {
+            fits(author, &|old| is_own(old) && old.withdrawn().is_none())
+                && fits((2 * author.0, 2 * author.1), &is_own)
+        };
+        if !has_room {
             return Err(StoreError::AuthorLimit(author.0, author.1));
         }
         match fits(node, &|_| true) {
@@ -252,6 +280,13 @@ impl Store {
         readers
     }
 
+    /// The messages that the author with this key has sent about its own drafts.
+    pub fn drafts_of(&self, key: &Bytes) -> Vec<Arc<SentDraft>> {
+        let range = (key.clone(), Hash::ZERO)..=(key.clone(), Hash([u8::MAX; 32]));
+        let drafts = lock(&self.own_drafts);
+        drafts.range(range).map(|(_, sent)| sent.clone()).collect()
+    }
+
     /// The message with this id, if it is stored and intact.
     pub fn read(&self, id: &Hash) -> Option<StoredInboxMessage> {
         let is_stored = lock(&self.index).contains_key(id);
@@ -275,8 +310,20 @@ impl Store {
         }
     }
 
+    fn insert(&self, summary: Summary) {
+        let mut index = lock(&self.index);
+        if let Some(sent) = summary.own_draft.clone() {
+            lock(&self.own_drafts).insert((summary.sender_key.clone(), summary.id), sent);
+        }
+        index.insert(summary.id, summary);
+    }
+
     fn remove(&self, id: &Hash) {
-        lock(&self.index).remove(id);
+        let mut index = lock(&self.index);
+        if let Some(summary) = index.remove(id) {
+            lock(&self.own_drafts).remove(&(summary.sender_key, *id));
+        }
+        drop(index);
         // If this fails, the file is found and deleted after the next start.
         let _ = fs::remove_file(self.path(id));
     }
@@ -323,7 +370,8 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 #[allow(clippy::unwrap_used)]
 mod tests {
     use cairn_ledger::data::inbox::Credential;
-    use cairn_proto::v1::{Role, TagsMessage};
+    use cairn_ledger::encoding::canonical;
+    use cairn_proto::v1::{self, DraftAction, Role, TagsMessage};
     use ed25519_dalek::SigningKey;
 
     use super::*;
@@ -386,6 +434,61 @@ mod tests {
         assert_eq!(store.list(&author(3), 0), []);
         put(&store, (1, 4), LIFETIME_MS + 3, 1).unwrap();
         assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 3);
+    }
+
+    #[test]
+    fn a_withdrawn_draft_makes_room_and_its_withdrawal_survives_a_restart() {
+        let folder = tempfile::tempdir().unwrap();
+        let limits = Limits {
+            node: (100, 100_000),
+            ..LIMITS
+        };
+        let store = Store::open(folder.path(), &CHAIN, limits).unwrap();
+        let key = SigningKey::from_bytes(&[1; 32]);
+        let author_key = Bytes::copy_from_slice(key.verifying_key().as_bytes());
+        let credential = Credential::own(Box::new(key));
+        let send = |nonce: u8, action: DraftAction, sent_ms: u64| {
+            let envelope = canonical::encode(&v1::Envelope {
+                author: author_key.clone(),
+                nonce: vec![nonce; 16].into(),
+                not_after_ms: 100,
+                ..v1::Envelope::default()
+            });
+            let content = Content::Draft(v1::DraftMessage {
+                entry: Some(v1::SignedEntry {
+                    envelope,
+                    ..v1::SignedEntry::default()
+                }),
+                action: action.into(),
+                reason: String::new(),
+            });
+            let signed = credential.message(&CHAIN, sent_ms, content).unwrap();
+            let message = inbox::open(&CHAIN, &signed).unwrap();
+            let stored = StoredInboxMessage {
+                message: Some(signed),
+                sender: author(1).id,
+                ..StoredInboxMessage::default()
+            };
+            store.put(Summary::of(&message, &stored), &stored, |_| false)
+        };
+        for first in [0, 3] {
+            for nonce in first..first + 3 {
+                send(nonce, DraftAction::Share, 1).unwrap();
+            }
+            assert!(send(9, DraftAction::Share, 1).is_err());
+            for nonce in first..first + 3 {
+                send(nonce, DraftAction::Withdraw, 2).unwrap();
+            }
+        }
+        assert!(
+            send(9, DraftAction::Share, 3).is_err(),
+            "withdrawals are limited too"
+        );
+        let restarted = Store::open(folder.path(), &CHAIN, limits).unwrap();
+        let sent = restarted.drafts_of(&author_key);
+        assert_eq!(sent.iter().filter(|sent| sent.is_withdrawn).count(), 6);
+        send(9, DraftAction::Share, 101).unwrap();
+        assert_eq!(store.drafts_of(&author_key).len(), 1);
     }
 
     #[test]

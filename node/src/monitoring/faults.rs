@@ -323,7 +323,7 @@ fn start_check(status: &v1::GetNodeStatusResponse) -> Option<(Cause, &'static st
             "这个节点在等其他成员确认它的数据不是旧副本。如果确定不是，请运行 cairn-node resume --disk-not-restored。",
             format!(
                 "this node does not vote or cosign, because its rollback check waits for {silent}: if its data were \
-                 not restored from a copy, run cairn-node resume --disk-not-restored"
+                 not restored from an older copy, run cairn-node resume --disk-not-restored"
             ),
         )
     } else if !silent.is_empty() && status.standing == standing::MEMBER {

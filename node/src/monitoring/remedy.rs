@@ -196,11 +196,7 @@ fn plan(cause: Cause, deployment: &Deployment, config: Option<&Config>) -> (Stri
             vec![Shell("dmesg --level=err,crit".to_owned())],
         ),
         Cause::NextKeyFile => ("Correct that file, or remove it", vec![Node("check")]),
-        Cause::OldKeys => {
-            let setup = config.and_then(|config| Setup::read(config).ok());
-            let command = setup.as_ref().and_then(super::next_keys::command_to_replace_old_keys);
-            ("As root, replace the old key files; the node needs no restart", Vec::from_iter(command.map(Shell)))
-        }
+        Cause::OldKeys => ("As root, replace the old key files; the node needs no restart", vec![Node("install --finish")]),
         Cause::CopyDamaged => {
             let is_member = config.is_some_and(|config| config.member().is_ok());
             let folder = deployment.in_data(if is_member { "index" } else { "map" });

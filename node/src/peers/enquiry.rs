@@ -31,6 +31,8 @@ pub struct Answers {
     pub by_member: BTreeMap<u64, v1::RollbackCheckResponse>,
     /// Why members are not connected, each with its address.
     pub problems: Vec<String>,
+    /// At how many of the members' addresses a node with an unknown key has responded.
+    pub strangers: usize,
 }
 
 impl Answers {
@@ -53,6 +55,7 @@ pub fn ask(
         epochs,
         by_member: BTreeMap::new(),
         problems: Vec::new(),
+        strangers: 0,
     };
     let run = || {
         let mut runtime = tokio::runtime::Builder::new_current_thread();
@@ -62,6 +65,10 @@ pub fn ask(
             let collected = collect(&peers, &mut answers, &is_enough);
             let collected = tokio::time::timeout(limit, collected).await;
             answers.problems = problems(&peers, &answers);
+            let members = answers.epochs.newest().members.iter();
+            answers.strangers = members
+                .filter(|member| peers.has_met_stranger(member.raft_id))
+                .count();
             peers.shutdown().await;
             collected.unwrap_or(Ok(()))
         });

@@ -85,6 +85,7 @@ pub struct Link {
     last_activity_ms: AtomicU64,
     /// Whether it sent a frame on the current connection or, without one, on the last.
     has_sent_frames: AtomicBool,
+    has_met_stranger: AtomicBool,
     problems: Mutex<LinkProblems>,
     pub(super) commands: mpsc::Sender<Command>,
 }
@@ -107,6 +108,7 @@ impl Link {
             started: Instant::now(),
             last_activity_ms: AtomicU64::new(0),
             has_sent_frames: AtomicBool::new(false),
+            has_met_stranger: AtomicBool::new(false),
             problems: Mutex::default(),
             commands,
         }
@@ -161,6 +163,9 @@ impl Link {
 
     /// Records a problem, and logs it unless it was logged before.
     pub fn report(&self, cause: &LinkProblem) {
+        if matches!(cause, LinkProblem::Stranger(_)) {
+            self.has_met_stranger.store(true, Ordering::Relaxed);
+        }
         if self.names().member.is_none() || !self.problems().on_problem(cause, Instant::now()) {
             return;
         }
@@ -168,6 +173,11 @@ impl Link {
             LinkProblem::Ended => tracing::info!("{}: {cause}", self.name()),
             _ => tracing::warn!("{}: {cause}", self.name()),
         }
+    }
+
+    /// Whether a node with an unknown key has responded at the member's address.
+    pub fn has_met_stranger(&self) -> bool {
+        self.has_met_stranger.load(Ordering::Relaxed)
     }
 
     /// The current or most recent connection problem, or an empty string.

@@ -371,6 +371,15 @@ impl Peers {
         })
     }
 
+    /// Whether a node with an unknown key has responded at this member's address.
+    pub fn has_met_stranger(&self, raft_id: u64) -> bool {
+        let allow_list = read(&self.allow_list);
+        allow_list
+            .peers
+            .get(&raft_id)
+            .is_some_and(|peer| peer.link.has_met_stranger())
+    }
+
     /// A member's address, or else its number, and what is wrong with the link to it.
     pub fn problem(&self, raft_id: u64) -> Option<String> {
         let LinkStatus { address, problem } = self.link_status(raft_id)?;

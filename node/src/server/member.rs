@@ -20,11 +20,11 @@ use ed25519_dalek::SigningKey;
 use tokio::runtime::{Builder, Runtime};
 use tokio::sync::{oneshot, watch};
 
-use super::panics;
+use super::{panics, upkeep};
 use crate::config::Config;
 use crate::config::setup::Setup;
 use crate::disk::data_folder::{self, DataFolder, NO_NUMBER};
-use crate::disk::{damage, integrity};
+use crate::disk::{damage, integrity, origin};
 use crate::monitoring::watchdog;
 use crate::peers::{Peers, PeersConfig};
 use crate::self_repair;
@@ -118,6 +118,7 @@ impl RaftThread {
 
     fn spawn(member: Member) -> anyhow::Result<RaftThread> {
         let (runtime, raft_disk) = (runtime()?, member.disks.raft.clone());
+        let data = member.data.clone();
         let (started, starting) = std::sync::mpsc::sync_channel(1);
         let (stop, stopped) = oneshot::channel();
         let (ends, ended) = oneshot::channel();
@@ -136,6 +137,10 @@ impl RaftThread {
                         core.shutdown().await;
                         // If this fails, the write-ahead log still has everything.
                         let _ = raft_disk.flush();
+                        // A copy that was made while the node ran must not fit any more.
+                        if !origin::is_copy(&data) {
+                            upkeep::mark_original(&data);
+                        }
                     }
                     Err(error) => {
                         let _ = started.send(Err(error));
@@ -183,6 +188,10 @@ impl Member {
     async fn start(self) -> anyhow::Result<(Arc<Peers>, Core)> {
         let peer_id = self.peers.keypair.public().to_peer_id().to_bytes();
         let peers = Peers::start(self.peers).await?;
+        let is_copy = origin::is_copy(&self.data);
+        if !is_copy {
+            upkeep::mark_original(&self.data);
+        }
         let config = CoreConfig {
             raft_id: self.raft_id,
             chain: self.chain,
@@ -190,6 +199,7 @@ impl Member {
             peer_id: peer_id.into(),
             map_cache_bytes: self.map_cache_bytes,
             raft_disk: self.disks.raft,
+            is_copy,
             ledger: self.disks.ledger,
             snapshots: self.snapshots,
             network: peers.clone(),
@@ -203,6 +213,10 @@ impl Member {
         core.learn_members(self.epochs.changes_after(0));
         panics::stop(core.stop_signal().clone());
         watchdog::start(core.clone())?;
+        if is_copy {
+            tokio::spawn(upkeep::adopt_copy(core.clone(), self.data.clone()));
+        }
+        tokio::spawn(upkeep::delete_set_aside(core.clone(), self.data.clone()));
         tokio::spawn(record_format(core.certified(), self.data.clone()));
         tokio::spawn(follow_members(core.clone(), peers.clone(), self.data));
         tokio::spawn(log_membership_status(core.clone()));

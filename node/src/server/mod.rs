@@ -8,6 +8,7 @@
 //! - `member`: the thread of Raft and the peers. `replica`: instead, the thread that follows a source.
 //! - `listeners`: the sockets for clients, and the threads that serve them.
 //! - `cache_filler`: loads the map into memory after a start.
+//! - `upkeep`: adopts a copied data directory, and deletes data that was set aside.
 //! - `panics`: logs a panic, and stops a member whose consensus it hit.
 //! - `reload`: applies changed settings without a restart.
 //! - `systemd`: notifies systemd that the node is ready; `reporter` keeps its status there current.
@@ -25,3 +26,4 @@ mod reporter;
 mod restart;
 mod systemd;
 mod unstarted;
+mod upkeep;

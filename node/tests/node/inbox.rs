@@ -94,6 +94,79 @@ fn files(cluster: &Cluster, node: u8) -> usize {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn no_node_takes_a_draft_that_is_withdrawn_outdated_or_expired_without_approval() {
+    let mut cluster = Cluster::new();
+    cluster.form().await;
+    let chain = cluster.chain().id;
+    let author = Bytes::copy_from_slice(&authority().public_key());
+    let rotation = |next: u8, tree_size: u64, not_after_ms: u64, signers: &[&SigningKey]| {
+        let kind = v1::EntryKind::AuthorRekey;
+        let body = v1::AuthorRekey {
+            author: author.clone(),
+            public_key: SigningKey::from_bytes(&[next; 32])
+                .public_key()
+                .to_vec()
+                .into(),
+        };
+        let draft = Draft {
+            kind,
+            visibility: v1::Visibility::Public,
+            subject: author.clone(),
+            nonce: entry::draft_mark::nonce(kind, Some(tree_size), [0; 16]),
+            not_after_ms,
+            body: cairn_ledger::encoding::canonical::encode(&body),
+            values: Vec::new(),
+        };
+        entry::compose(&chain, draft, &office(1), signers)
+    };
+    let refusal = async |node, entry: &v1::SignedEntry| {
+        reason(cluster.submit(node, entry.clone()).await.unwrap_err())
+    };
+    let others = [&office(2), &office(3)];
+    let end_ms = now_ms() + 600_000;
+    let first = rotation(91, 0, end_ms, &others);
+    let size = cluster.certified(1, first.clone()).await.leaf_index + 1;
+    assert_eq!(
+        refusal(1, &rotation(92, 0, end_ms, &others)).await,
+        "DRAFT_OUTDATED"
+    );
+    assert_eq!(
+        refusal(1, &rotation(92, size, now_ms() - 1_000, &[])).await,
+        "EXPIRED"
+    );
+
+    let withdrawn = rotation(92, size, end_ms, &others);
+    let withdrawal = Content::Draft(v1::DraftMessage {
+        entry: Some(withdrawn.clone()),
+        action: DraftAction::Withdraw.into(),
+        reason: String::new(),
+    });
+    send(
+        &cluster,
+        1,
+        &own(office(1))
+            .message(&chain, now_ms(), withdrawal)
+            .unwrap(),
+    )
+    .await
+    .unwrap();
+    eventually(async || {
+        (files(&cluster, 2) == 1)
+            .then_some(())
+            .ok_or("not copied".to_owned())
+    })
+    .await;
+    assert_eq!(refusal(1, &withdrawn).await, "DRAFT_WITHDRAWN");
+    assert_eq!(refusal(2, &withdrawn).await, "DRAFT_WITHDRAWN");
+
+    let next = cluster
+        .certified(2, rotation(93, size, end_ms + 1, &others))
+        .await;
+    assert_eq!(next.leaf_index, size);
+    assert_eq!(cluster.certified(2, first).await.leaf_index, size - 1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn only_author_and_signers_read_a_draft_and_a_stranger_stores_nothing() {
     let mut cluster = Cluster::new();
     cluster.form().await;

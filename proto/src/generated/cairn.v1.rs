@@ -534,7 +534,7 @@ pub enum RejectReason {
     MembershipWrongOffice = 80,
     /// The chain does not carry the certificate of the previous change of members yet.
     MembershipPending = 81,
-    /// The next set's epoch is not the current epoch + 1: another change came first.
+    /// The next set's epoch is not the current epoch + 1: another change came first. Draft the change again.
     MembershipStaleEpoch = 82,
     /// Members and policy are the current ones.
     MembershipUnchanged = 83,
@@ -5852,7 +5852,7 @@ pub enum DraftAction {
     Share = 1,
     /// The sender refuses to sign the draft.
     Refuse = 2,
-    /// The draft's author asks the others not to sign the draft. Existing signatures remain valid.
+    /// The draft's author withdraws the draft, and nodes refuse it from then on. Existing signatures remain valid.
     Withdraw = 3,
 }
 impl DraftAction {
@@ -6509,12 +6509,16 @@ pub struct GetEpochChangesResponse {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetLeaderStatusRequest {}
 /// The response of GetLeaderStatus.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetLeaderStatusResponse {
     /// Whether this node is the leader or follows a leader. If false, the node cannot record entries. Absent in the
     /// response of a replica.
     #[prost(bool, optional, tag = "1")]
     pub has_leader: ::core::option::Option<bool>,
+    /// The numbers of the members whose stored certificates this node is still comparing with its own. Removing such a
+    /// member can lose the earliest date of an entry. The node lists itself until it has finished with one member.
+    #[prost(uint64, repeated, tag = "2")]
+    pub uncompared_members: ::prost::alloc::vec::Vec<u64>,
 }
 /// The request of ListEquivocations.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

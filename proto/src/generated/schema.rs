@@ -140,7 +140,7 @@ pub static REJECT_REASON: Enum = Enum { prefix: "REJECT_REASON_", values: &[
     Value { number: 130, name: "ERASURE_TOO_FAR", doc: doc!("The last block of the erasure does not exist yet, or is not older than the erasure says. Since edition 7."), label: NO_LABEL, since: 7 },
     Value { number: 80, name: "MEMBERSHIP_WRONG_OFFICE", doc: doc!("The author is not the governance key of a current member, or withdraws a prepared change that it did not sign."), label: NO_LABEL, since: 1 },
     Value { number: 81, name: "MEMBERSHIP_PENDING", doc: doc!("The chain does not carry the certificate of the previous change of members yet."), label: NO_LABEL, since: 1 },
-    Value { number: 82, name: "MEMBERSHIP_STALE_EPOCH", doc: doc!("The next set's epoch is not the current epoch + 1: another change came first."), label: NO_LABEL, since: 1 },
+    Value { number: 82, name: "MEMBERSHIP_STALE_EPOCH", doc: doc!("The next set's epoch is not the current epoch + 1: another change came first. Draft the change again."), label: NO_LABEL, since: 1 },
     Value { number: 83, name: "MEMBERSHIP_UNCHANGED", doc: doc!("Members and policy are the current ones."), label: NO_LABEL, since: 1 },
     Value { number: 84, name: "MEMBERSHIP_RAFT_ID", doc: doc!("A raft_id is neither 0 nor that of a current member of the same institution, or is out of order."), label: NO_LABEL, since: 1 },
     Value { number: 85, name: "MEMBERSHIP_UNSOUND", doc: doc!("A member has an invalid field, two members share a key, or an author with the same key has another name."), label: NO_LABEL, since: 1 },
@@ -968,7 +968,7 @@ pub static DRAFT_ACTION: Enum = Enum { prefix: "DRAFT_ACTION_", values: &[
     Value { number: 0, name: "UNSPECIFIED", doc: doc!("Not valid."), label: NO_LABEL, since: 1 },
     Value { number: 1, name: "SHARE", doc: doc!("The sender shares the draft, with all the signatures that the sender has."), label: NO_LABEL, since: 1 },
     Value { number: 2, name: "REFUSE", doc: doc!("The sender refuses to sign the draft."), label: NO_LABEL, since: 1 },
-    Value { number: 3, name: "WITHDRAW", doc: doc!("The draft's author asks the others not to sign the draft. Existing signatures remain valid."), label: NO_LABEL, since: 1 },
+    Value { number: 3, name: "WITHDRAW", doc: doc!("The draft's author withdraws the draft, and nodes refuse it from then on. Existing signatures remain valid."), label: NO_LABEL, since: 1 },
 ] };
 pub(crate) static INBOX_DELEGATION: Schema = Schema { name: "InboxDelegation", doc: doc!("An author's permission for another key to sign inbox messages and queries on the author's behalf. The delegated key cannot sign entries."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "inbox_key", doc: doc!("32 bytes, Ed25519: the delegated key."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
@@ -1159,6 +1159,7 @@ pub(crate) static GET_LEADER_STATUS_REQUEST: Schema = Schema { name: "GetLeaderS
 impl Described for crate::v1::GetLeaderStatusRequest { fn schema() -> &'static Schema { &GET_LEADER_STATUS_REQUEST } }
 pub(crate) static GET_LEADER_STATUS_RESPONSE: Schema = Schema { name: "GetLeaderStatusResponse", doc: doc!("The response of GetLeaderStatus."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "has_leader", doc: doc!("Whether this node is the leader or follows a leader. If false, the node cannot record entries. Absent in the response of a replica."), label: NO_LABEL, kind: Kind::Bool, repeated: false, ascending: false, since: 1, choice: true, holds: None },
+    Field { tag: 2, name: "uncompared_members", doc: doc!("The numbers of the members whose stored certificates this node is still comparing with its own. Removing such a member can lose the earliest date of an entry. The node lists itself until it has finished with one member."), label: NO_LABEL, kind: Kind::Uint64, repeated: true, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::GetLeaderStatusResponse { fn schema() -> &'static Schema { &GET_LEADER_STATUS_RESPONSE } }
 pub(crate) static LIST_EQUIVOCATIONS_REQUEST: Schema = Schema { name: "ListEquivocationsRequest", doc: doc!("The request of ListEquivocations."), label: NO_LABEL, fields: &[

@@ -7,6 +7,8 @@ use cairn_client::session::Session;
 use cairn_client::submit::entry_id;
 use cairn_proto::v1::{self, EntryState, RejectReason, Role};
 
+use crate::register_review;
+
 /// The office that looks at a draft.
 #[derive(Debug)]
 pub struct Reader<'a> {
@@ -42,6 +44,8 @@ pub enum DraftState {
     Expired,
     /// No node takes it, for example because a signer's key was replaced.
     Invalid(Failure),
+    /// Its author has withdrawn or replaced it, or its subject has changed since it was written.
+    Outdated(Failure),
     /// The rules would reject it now, and perhaps not later.
     Blocked(RejectReason, String),
     /// It lacks approvals.
@@ -98,12 +102,17 @@ impl DraftState {
             _ => {}
         }
         let dry_run = match session.dry_run(entry).await {
+            Err(failure) if failure.is_draft_outdated() => return Ok(Self::Outdated(failure)),
             Err(failure) if failure.refused_for().is_some() => return Ok(Self::Invalid(failure)),
             dry_run => dry_run?,
         };
         match dry_run.reason() {
             RejectReason::Unspecified => {}
             RejectReason::DocumentNotRecorded if reader.signs_before_document => {}
+            reason @ RejectReason::VersionConflict => {
+                let names = register_review::conflicts(session, entry).await?;
+                return Ok(Self::Blocked(reason, names.unwrap_or(dry_run.detail)));
+            }
             reason => return Ok(Self::Blocked(reason, dry_run.detail)),
         }
         if dry_run.awaited.is_empty() {

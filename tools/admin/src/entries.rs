@@ -22,7 +22,7 @@ use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 
 use crate::members::review;
-use crate::{approvals, approver};
+use crate::{approvals, approver, register_review};
 
 /// Writes an empty form. An existing file is never replaced, because somebody may have filled it in.
 pub fn write_form(kind: &Kind, out: &Path) -> Result<(), Failure> {
@@ -45,6 +45,7 @@ pub async fn complete_form(
     body: Bytes,
     key: &dyn Signer,
 ) -> Result<Bytes, Failure> {
+    single::refuse_guessable(kind, visibility, &body)?;
     if kind == v1::EntryKind::NamedValue
         && let Ok(mut value) = canonical::decode::<v1::NamedValue>(&body)
         && value.name_hash.is_empty()
@@ -147,6 +148,7 @@ pub async fn sign_as_author(
     draft: entry::Draft,
     author: &dyn Signer,
 ) -> Result<v1::SignedEntry, Failure> {
+    let draft = drafts::mark(session, draft).await?;
     let entry = sign::sign_draft(&session.chain, draft, author, &[])?;
     clock::check(session, drafts::envelope(&entry)?.not_after_ms).await?;
     review::check_addresses(session, &entry).await?;
@@ -157,7 +159,9 @@ pub async fn sign_as_author(
 /// Asks a node whose approval an entry lacks. Fails if the rules would reject it for another reason.
 pub async fn approvals(session: &Session, entry: &v1::SignedEntry) -> Result<Approvals, Failure> {
     match is_checked(entry) {
-        true => Ok(Approvals::Missing(session.check(entry).await?)),
+        true => Ok(Approvals::Missing(
+            register_review::check(session, entry).await?,
+        )),
         false => Ok(Approvals::Unchecked),
     }
 }
@@ -246,7 +250,7 @@ pub async fn check_transaction(session: &Session, entry: &v1::SignedEntry) -> Re
     if drafts::envelope(entry)?.kind() == v1::EntryKind::Transaction
         && !single::look_up(session, entry.clone()).await?.known
     {
-        session.check(entry).await?;
+        register_review::check(session, entry).await?;
     }
     Ok(())
 }

@@ -8,7 +8,7 @@ use cairn_client::drafts;
 use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::kv::{self, Content, ReadOptions, Version};
 use cairn_client::session::Session;
-use cairn_client::submit::entry_id;
+use cairn_client::submit::{entry_id, reject_reason};
 use cairn_ledger::apps::kv::recorded::{self, RecordedWrite};
 use cairn_ledger::encoding::visible;
 use cairn_ledger::entry::Signer;
@@ -20,6 +20,8 @@ use futures::{StreamExt as _, TryStreamExt as _, stream};
 const MAX_REPLACED_BYTES: usize = 2_048;
 /// The bytes of a binary value in one line.
 const HEX_LINE_BYTES: usize = 32;
+/// The names that a message lists.
+const MAX_NAMES: usize = 5;
 /// The restricted values that are requested at once.
 const IN_FLIGHT: usize = 16;
 
@@ -85,6 +87,41 @@ pub async fn with_replaced(
         write.replaces = Replaces::of(&id, write.content.version, latest);
     }
     Ok(writes)
+}
+
+/// Like [`Session::check`]. A version conflict lists the names, where the rules know only positions.
+pub async fn check(session: &Session, entry: &v1::SignedEntry) -> Result<Vec<String>, Failure> {
+    let conflict = reject_reason(v1::RejectReason::VersionConflict);
+    let failure = match session.check(entry).await {
+        Err(failure) if failure.refused_for() == Some(conflict) => failure,
+        checked => return checked,
+    };
+    Err(match conflicts(session, entry).await? {
+        Some(names) => {
+            failure.map(|_| format!("the rules would reject this draft with {conflict}: {names}"))
+        }
+        None => failure,
+    })
+}
+
+/// Says which names of a draft are not at the versions that the draft expects, if a node proves any.
+pub async fn conflicts(
+    session: &Session,
+    entry: &v1::SignedEntry,
+) -> Result<Option<String>, Failure> {
+    let mut writes = with_replaced(session, entry).await?;
+    writes.retain(|write| matches!(write.replaces, Replaces::Conflict(_)));
+    Ok((!writes.is_empty()).then(|| format!("another entry has written {} first", names(&writes))))
+}
+
+/// The first names of these writes, in quotes, and how many follow.
+pub fn names(writes: &[Write]) -> String {
+    let quoted = |write: &Write| format!("\"{}\"", visible::escape(&write.content.name));
+    let listed = Vec::from_iter(writes.iter().take(MAX_NAMES).map(quoted)).join(", ");
+    match writes.len().saturating_sub(MAX_NAMES) {
+        0 => listed,
+        more => format!("{listed} and {more} more"),
+    }
 }
 
 /// Whether a write replaces a restricted value that [`read_withheld`] could add.

@@ -174,6 +174,6 @@ impl Signer {
 }
 
 /// Case, blanks and marks make no difference.
-pub(super) fn is_same_name(one: &str, other: &str) -> bool {
+pub fn is_same_name(one: &str, other: &str) -> bool {
     one == other || spelling::name(one) == spelling::name(other)
 }

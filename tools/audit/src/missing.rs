@@ -13,6 +13,8 @@ use cairn_ledger::data::state::StateError;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 
+use crate::filter::Found;
+
 /// Why a body or a value is missing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Missing {
@@ -65,6 +67,25 @@ impl Missing {
                 v1::EntryState::Rejected => (Position::Height(status.height), false),
                 _ => (Position::Height(u64::MAX), false),
             });
+        }
+    }
+
+    /// Why the body of a found entry is missing, or its restricted value at `position` of a transaction.
+    pub async fn of_found(
+        session: &Session,
+        found: &Found,
+        position: Option<u16>,
+    ) -> Result<Missing, Failure> {
+        let height = Position::Height(found.height);
+        match position {
+            Some(position) => {
+                let entry_id = found.id;
+                Missing::of_value(session, ValueId { entry_id, position }, height).await
+            }
+            None => {
+                let recorded = Some((height, found.outcome.is_ok()));
+                Missing::find(session, &found.id, &found.envelope, recorded).await
+            }
         }
     }
 

@@ -9,14 +9,14 @@ use cairn_client::session::Session;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{EntryKind, Role};
 
-use crate::authors::{self, Authors, Registered};
+use crate::authors::{self, Registered};
 use crate::filter::{Filter, is_same_name};
 use crate::search::Search;
 
 /// The id of the author with this name. Of namesakes, also revoked ones, it is the only one that has put values.
 ///
 /// A node that hid a namesake would choose the register, so two institutions are asked, or all blocks are read. A
-/// user who has given only one node relies on its index, if that leads to a register.
+/// user who has given only one node relies on its index.
 pub async fn with_register(
     session: &Session,
     name: &str,
@@ -24,35 +24,31 @@ pub async fn with_register(
     progress: &dyn Progress,
 ) -> Result<Hash, Failure> {
     let newest = session.checkpoint().await?;
-    let in_indexes = |needs| authors::in_indexes(session, &newest, needs, progress);
-    let named = |mut all: Authors| {
-        (all.authors).retain(|one| is_same_name(&one.author.name, name));
-        all.authors
+    let needs = if has_several_nodes {
+        RequiredAnswers::Two
+    } else {
+        RequiredAnswers::One
     };
-    let all = match in_indexes(RequiredAnswers::Two).await? {
+    let mut all = match authors::in_indexes(session, &newest, needs, progress).await? {
         Some(all) => all,
-        None => {
-            if !has_several_nodes {
-                let found = in_indexes(RequiredAnswers::One)
-                    .await?
-                    .map(named)
-                    .unwrap_or_default();
-                if let Some(id) = writer(session, &found, RequiredAnswers::One, progress).await? {
-                    return Ok(id);
-                }
-            }
-            authors::list(session, false, progress).await?
-        }
+        None => authors::list(session, false, progress).await?,
     };
-    match &named(all)[..] {
+    all.authors
+        .retain(|one| is_same_name(&one.author.name, name));
+    match &all.authors[..] {
         // Its error suggests similar names.
         [] => {
             let name = AuthorKey::Name(name.to_owned());
-            first_match(session, &name, Role::Unspecified).await
+            let found = first_match(session, &name, Role::Unspecified).await;
+            found.map_err(|failure| match &all.indexes[..] {
+                [only] => failure
+                    .map(|message| format!("{message} (according to the index of {only} alone)")),
+                _ => failure,
+            })
         }
         [only] => Ok(id(only)),
         several @ [first, ..] => {
-            let writer = writer(session, several, RequiredAnswers::Two, progress).await?;
+            let writer = writer(session, several, needs, progress).await?;
             Ok(writer.unwrap_or(id(first)))
         }
     }

@@ -7,10 +7,11 @@ use cairn_client::failure::FailureKind;
 use cairn_client::text::timestamp;
 
 use crate::exit::Failure;
-use crate::global::MaxAge;
-use crate::output;
+use crate::global::Global;
+use crate::{output, safety_flags};
 
 /// The commands and groups of commands that are needed during an outage, or whose results never become stale.
+/// A typed `--max-age` ends the exemption.
 const EXEMPT: [&str; 25] = [
     "audit evidence",
     "audit follow",
@@ -41,9 +42,7 @@ const EXEMPT: [&str; 25] = [
 
 /// Whether a command, such as `["member", "show"]`, accepts a certificate of any age.
 pub fn is_exempt(command: &[&str]) -> bool {
-    EXEMPT
-        .iter()
-        .any(|exempt| command.starts_with(&Vec::from_iter(exempt.split(' '))))
+    safety_flags::is_listed(&EXEMPT, command)
 }
 
 /// Says that `what`, such as "this is", is as of this time.
@@ -55,8 +54,10 @@ pub fn sentence(what: &str, as_of_ms: u64) -> String {
 /// Adds the age of a stale response to a command's result.
 ///
 /// Exempt commands too must not report that something is absent if it may have been recorded since.
-pub fn apply(result: Result<(), Failure>, age: Age, max_age: MaxAge) -> Result<(), Failure> {
-    let result = result.map_err(|failure| age.check_absence(failure, max_age.0));
+pub fn apply(result: Result<(), Failure>, age: Age, global: &Global) -> Result<(), Failure> {
+    let result = result.map_err(|failure| age.check_absence(failure, global.max_age.0));
+    // Some steps accept any age for what never changes.
+    let result = result.and_then(|()| age.check(global.typed_max_age()));
     let Some(as_of_ms) = age.old_since_ms() else {
         return result;
     };

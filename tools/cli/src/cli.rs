@@ -74,6 +74,29 @@ fn without_empty_variables(command: clap::Command, variable: Variable<'_>) -> cl
     command.mut_subcommands(|inner| without_empty_variables(inner, variable))
 }
 
+/// The command line as its help shows it: only the top lists the global flags.
+pub fn for_help(mut command: clap::Command) -> clap::Command {
+    fn without_global_flags(command: clap::Command) -> clap::Command {
+        let after = command
+            .get_after_help()
+            .map(ToString::to_string)
+            .unwrap_or_default();
+        command
+            .mut_args(|arg| {
+                if arg.is_global_set() {
+                    arg.hide(true)
+                } else {
+                    arg
+                }
+            })
+            .after_help(format!("Global options:\n  See cairn --help\n\n{after}"))
+            .mut_subcommands(without_global_flags)
+    }
+    // This copies the global flags to the subcommands.
+    command.build();
+    command.mut_subcommands(without_global_flags)
+}
+
 /// The subjects that have commands.
 #[derive(Debug, Subcommand)]
 pub enum Subject {
@@ -246,11 +269,10 @@ impl Subject {
                 output::text(&String::from_utf8_lossy(&script));
                 Ok(())
             }
-            Subject::Man { folder } => {
-                clap_mangen::generate_to(Cli::command(), &folder).map_err(|error| {
+            Subject::Man { folder } => clap_mangen::generate_to(for_help(Cli::command()), &folder)
+                .map_err(|error| {
                     Failure::failed(format!("cannot write in {}: {error}", folder.display()))
-                })
-            }
+                }),
         }
     }
 }

@@ -40,6 +40,9 @@ struct ErrorView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     latest_as_of_ms: Option<u64>,
     message: String,
+    /// The names of a register that have caused a version conflict. The message lists only the first ones.
+    #[serde(skip_serializing_if = "<[String]>::is_empty")]
+    names: &'a [String],
     reason: &'static str,
     retryable: bool,
 }
@@ -57,6 +60,7 @@ pub fn json(failure: &Failure) -> impl Serialize {
         entry_ids: failure.is_outcome_unknown().then(entry_ids),
         latest_as_of_ms,
         message: message(failure),
+        names: failure.conflicting_names(),
         reason: failure.reason(),
         retryable: failure.is_retryable(),
     };
@@ -142,6 +146,10 @@ fn advice(cause: &Cause) -> Option<String> {
         | Cause::Conflict(_)
         | Cause::Incomplete => return None,
         Cause::NeedsIntent(intent) => format!("if that is intended, add --{}", intent.option),
+        Cause::WaitingDrafts(ids) => {
+            let commands = ids.iter().map(|id| format!("\n  cairn inbox withdraw {} --key FILE", &id.to_string()[..16]));
+            format!("put all of those names in one list, or first run:{}", String::from_iter(commands))
+        }
         Cause::OtherLedger => "specify a node of your ledger with --node".to_owned(),
         Cause::Undecided(ids) => match &ids[..] {
             [] => "the outcome is unknown".to_owned(),

@@ -197,6 +197,11 @@ impl Global {
         self.typed.contains(flag)
     }
 
+    /// The limit of a typed `--max-age`. It applies even where a stale response is otherwise enough.
+    pub fn typed_max_age(&self) -> Option<Duration> {
+        self.max_age.0.filter(|_| self.is_typed("max-age"))
+    }
+
     /// Separates nodes that were typed with full-width commas or with blanks after the commas.
     pub fn split_nodes(&mut self) {
         let node = |named: &str| Ok(named.to_owned());

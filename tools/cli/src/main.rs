@@ -14,7 +14,8 @@
 //!   `commands::lottery`, which defines the flags and formats the result as a table and as JSON.
 //! - Input: `global` has the global flags, and `profile` reads default values for flags from a
 //!   file. `drafts`, `list` and `period` have flags that several commands share. `passphrase`
-//!   prompts for passphrases. `overwrite` refuses an output file that is also an input. `held`
+//!   prompts for passphrases. `safety_flags` refuses flags that a command could not honour.
+//!   `overwrite` decides which files a result may replace. `held`
 //!   reads a checkpoint that the user saved earlier. `author` resolves the author that a flag
 //!   specifies.
 //! - Output: only `output` writes to the terminal, and it escapes untrusted text. `progress`
@@ -53,6 +54,7 @@ mod progress;
 mod recovery_review;
 mod result_file;
 mod review;
+mod safety_flags;
 mod steps;
 mod versions;
 
@@ -71,7 +73,7 @@ use global::{Format, Global};
 
 /// Warnings about nodes that wait for the success of a command with JSON output.
 fn main() -> ExitCode {
-    let mut args = std::env::args_os().collect();
+    let mut args = Vec::from_iter(std::env::args_os());
     let mut command = cli::command();
     let defaults = refuse_keys(&command).and_then(|()| profile::complete(&command, &mut args));
     let defaults = defaults.unwrap_or_else(|error| {
@@ -79,7 +81,9 @@ fn main() -> ExitCode {
         // A failure shortens a long key that the message repeats.
         command.error(kind, Failure::usage(error)).exit()
     });
-    let matches = command.get_matches_from(args);
+    let matches = command.try_get_matches_from_mut(&args);
+    // Only help and errors need the slower form of the command.
+    let matches = matches.unwrap_or_else(|_| cli::for_help(cli::command()).get_matches_from(&args));
     let cli = Cli::from_arg_matches(&matches);
     let Cli {
         mut global,
@@ -87,7 +91,8 @@ fn main() -> ExitCode {
     } = cli.unwrap_or_else(|error| error.exit());
     global.split_nodes();
     global.set_sources(&matches, defaults);
-    global.accepts_any_age = age::is_exempt(&command_name(&matches));
+    let name = command_name(&matches);
+    global.accepts_any_age = age::is_exempt(&name) && global.typed_max_age().is_none();
     global.has_nodes = !global.replicas.is_empty()
         || matches.value_source("nodes") != Some(ValueSource::DefaultValue);
     // With JSON, the notes wait for success: scripts parse the stderr of a failure.
@@ -113,7 +118,9 @@ fn main() -> ExitCode {
         .enable_all()
         .build()
         .map_err(|error| Failure::failed(format!("cannot start: {error}")));
-    let runtime = overwrite::check(&matches).and(runtime);
+    let checked = safety_flags::check(&global, &command, &name)
+        .and_then(|()| overwrite::check(&name, &matches));
+    let runtime = checked.and(runtime);
     match runtime.and_then(|runtime| runtime.block_on(run(subject, &global))) {
         Ok(()) => {
             global.defaults.take_notes().for_each(output::note);
@@ -144,9 +151,16 @@ fn command_name(matches: &ArgMatches) -> Vec<&str> {
 
 /// Runs a command, and says if the responses that it used were stale.
 async fn run(subject: Subject, global: &Global) -> Result<(), Failure> {
+    let judges_age = matches!(
+        subject,
+        Subject::Desk(_) | Subject::Proof(commands::proof::Command::Verify(_))
+    );
     let (result, age) = cairn_client::age::observe(Box::pin(subject.run(global))).await;
     match age {
-        Some(age) => age::apply(result, age, global.max_age),
+        Some(age) => age::apply(result, age, global),
+        None if global.typed_max_age().is_some() && !judges_age => result.and(Err(Failure::usage(
+            "--max-age had no effect, because this result rests on no node's certificate; omit the flag",
+        ))),
         None => result,
     }
 }

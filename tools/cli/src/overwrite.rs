@@ -1,9 +1,17 @@
-//! Keeps every command from writing its result over one of its own inputs.
+//! Decides, before a command runs, whether its results may replace the files that the user has specified.
 //!
-//! Keys, receipts and similar files are also protected by their content, in `cairn_client::irreplaceable`.
+//! A result replaces only an empty file or an earlier result of its kind, and never an input of the same command.
 
 use std::path::PathBuf;
 
+use cairn_audit::lottery::record;
+use cairn_client::irreplaceable::Irreplaceable;
+use cairn_client::result_kind::ResultKind::{
+    self, Continued, Labelled, List, Prefixed, Recognised,
+};
+use cairn_client::result_kind::expect_replaceable;
+use cairn_office::lottery::files::tag_files;
+use cairn_office::print::is_own_workbook;
 use clap::ArgMatches;
 
 use crate::exit::Failure;
@@ -21,10 +29,63 @@ const OUTPUTS: [&str; 7] = [
 /// The inputs that `--out` may update: an earlier checkpoint, a draft, and the codes of earlier runs.
 const UPDATED: [&str; 3] = ["draft", "held", "issued"];
 
-/// Fails if a result names the same file as an input, however the two paths are spelled.
-pub fn check(matches: &ArgMatches) -> Result<(), Failure> {
+/// A picture of a QR code.
+pub const PNG: ResultKind = Prefixed(b"\x89PNG");
+const SVG: ResultKind = Prefixed(b"<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 ");
+const HTML: ResultKind = Prefixed(b"<!DOCTYPE html>");
+const TAGS: ResultKind = Recognised(|path| tag_files::announced(path).is_some());
+const WORKBOOK: ResultKind = Recognised(is_own_workbook);
+
+/// What a flag of a command writes. `None`: the command decides, because it only creates new files, or has to read the
+/// ledger first.
+fn written(command: &[&str], flag: &str) -> Option<&'static [ResultKind]> {
+    Some(match (command, flag) {
+        (["key" | "genesis", _] | ["entry", "new"] | [_, "init" | "rekey"], "out")
+        | (["lottery", "check" | "present"], "receipt")
+        | (_, "body_out" | "value_out") => return None,
+        (_, "png") => &[PNG],
+        (_, "svg") => &[SVG],
+        (_, "paper") | ([_, "report"], "out") => &[HTML],
+        (
+            ["proof", ..] | ["kv", "get" | "history"] | ["audit", "code"] | ["code", "status"],
+            "out",
+        )
+        | (["evidence", "record"], "receipt") => &[ResultKind::PROOF],
+        (["checkpoint", "show"], "out") => &[Continued(Irreplaceable::Checkpoint)],
+        (["audit", "evidence"], "out") => &[Continued(Irreplaceable::Evidence)],
+        (["trust", "export"], "out") => {
+            &[Labelled("CAIRN TRUST"), Labelled("CAIRN TRUST SUPPLEMENT")]
+        }
+        (["kv", "list"], "out") => &[List(&["name", "value", "listed_version"])],
+        (["kv", "list"], "restricted_out") => {
+            &[List(&["name", "restricted_value", "listed_version"])]
+        }
+        (["code", "issue"], "out") => &[Continued(Irreplaceable::IssuedCodes)],
+        (["code", "issue"], "links") => &[List(&["link"])],
+        (["code", "order"], "receipt") => &[Continued(Irreplaceable::UnfinishedOrder)],
+        (["code", "renew"], "not_renewed") => &[List(&["code", "list_line", "status"])],
+        (["inbox", "get"], "out") => &[ResultKind::DRAFT, TAGS],
+        (["lottery", "tag", _], "out") => &[TAGS],
+        (["lottery", "export"], "out") => &[Prefixed(record::MAGIC)],
+        (["lottery", "receipt"], "out") => &[Continued(Irreplaceable::Receipt)],
+        (["lottery", "receipt"], "for_audit") => &[Continued(Irreplaceable::Receipts)],
+        (["lottery", "roster"], "out") => &[List(&["number"]), List(&["serial"]), WORKBOOK],
+        (["lottery", "workbook"], "out") => &[WORKBOOK],
+        (["lottery", "winners"], "out") => &[List(&["tier", "rank", "serial"])],
+        (["lottery", "sms"], "out") => &[
+            List(&["手机号码", "短信内容", "链接", "编号"]),
+            List(&["telephone", "text", "link", "number"]),
+            List(&["secret_receipt_link", "receipt_number"]),
+        ],
+        // The step also refuses to replace a draft that others have signed.
+        _ => &[ResultKind::DRAFT],
+    })
+}
+
+/// Fails if a result would replace an input, however the two paths are spelled, or a file of another kind.
+pub fn check(command: &[&str], matches: &ArgMatches) -> Result<(), Failure> {
     if let Some((_, inner)) = matches.subcommand() {
-        return check(inner);
+        return check(command, inner);
     }
     let mut files = Vec::new();
     for id in matches.ids().map(|id| id.as_str()) {
@@ -44,6 +105,12 @@ pub fn check(matches: &ArgMatches) -> Result<(), Failure> {
                 path.display(),
                 input.replace('_', "-"),
             )));
+        }
+        if let Some(kinds) = written(command, output) {
+            let paths = matches.get_many::<PathBuf>(output).into_iter().flatten();
+            paths
+                .into_iter()
+                .try_for_each(|path| expect_replaceable(path, kinds))?;
         }
     }
     Ok(())

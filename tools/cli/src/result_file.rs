@@ -3,6 +3,7 @@
 use std::io::Write as _;
 use std::path::Path;
 
+use cairn_client::file::FileKind;
 use cairn_client::{file, private_file};
 
 use crate::exit::Failure;
@@ -33,4 +34,12 @@ pub fn write(path: &Path, bytes: &[u8], is_restricted: bool) -> Result<(), Failu
          does not delete this copy"
     ));
     Ok(())
+}
+
+/// The content of the file that raw bytes would replace. `None`: there is no such file, or it is empty.
+pub fn replaced_content(path: &Path) -> Result<Option<Vec<u8>>, Failure> {
+    if !path.is_file() || file::is_stream(path) {
+        return Ok(None);
+    }
+    Ok(Some(file::read(path, FileKind::Entry)?).filter(|old| !old.is_empty()))
 }

@@ -24,9 +24,8 @@ pub fn receipt_warning(entry: &VerifiedEntry) -> Option<String> {
 }
 
 /// What stands above the proof file of a name, which may be of any age.
-pub fn file_warning(name: &VerifiedName) -> String {
-    let as_of = timestamp(name.checkpoint.latest_as_of_ms());
-    format!("this file is as of {as_of}, and a later version may exist by now; {ASK}")
+pub fn file_warning() -> String {
+    format!("a later version may exist by now; {ASK}")
 }
 
 /// The lines that stand above a recorded entry with values.

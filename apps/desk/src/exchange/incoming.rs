@@ -3,7 +3,7 @@
 use cairn_client::inbox::{self, Content, Received};
 use cairn_client::session::Session;
 use cairn_client::submit::entry_id;
-use cairn_office::inbox::without_approvals;
+use cairn_office::inbox::{ends_key_of, without_approvals};
 use cairn_proto::v1::{self, DraftAction};
 
 use super::status::DraftStatus;
@@ -42,7 +42,9 @@ async fn file_draft(
     let author_key = cairn_client::drafts::envelope(&entry)?.author;
     let author = cairn_client::authors::of_key(session, &author_key).await?;
     let is_from_author = author.is_some_and(|author| author.id == message.sender);
-    if known.is_none() && action == DraftAction::Withdraw {
+    // A thief may hold the key that the draft ends.
+    let is_doubtful = action == DraftAction::Withdraw && ends_key_of(&entry, &message.sender);
+    if known.is_none() && action == DraftAction::Withdraw && !is_doubtful {
         // The inbox does not list the draft, but it may still come as a file.
         let remember = |meta: &mut DraftMeta| meta.is_withdrawn |= is_from_author;
         return Ok(draft_store::update_meta(&desk.folder, &id, remember)?);
@@ -76,6 +78,11 @@ async fn file_draft(
                 author: sender,
                 name: message.sender_name.clone(),
                 reason: draft.reason.clone(),
+            }),
+            _ if is_doubtful && !is_from_office => meta.refusals.push(Refusal {
+                author: sender,
+                name: message.sender_name.clone(),
+                reason: desk.messages().withdrawn_with_ended_key(),
             }),
             _ if is_from_author => meta.is_withdrawn = action == DraftAction::Withdraw,
             _ => {}

@@ -3,6 +3,7 @@
 //! There is no queue. The messages follow from the office's folder, and are compared with those that the nodes have,
 //! so a message that was not sent, or was lost, is sent in the next round.
 
+use cairn_client::cause_key::DRAFT_WITHDRAWN;
 use cairn_client::inbox::{self, Content, Credential};
 use cairn_client::session::Session;
 use cairn_client::{drafts, submit};
@@ -100,6 +101,8 @@ async fn is_needed(session: &Session, item: &StoredDraft) -> Result<bool, DeskEr
     }
     Ok(match session.dry_run(&item.entry).await {
         Ok(answer) => submit::is_checked(&item.entry) && !answer.awaited.is_empty(),
+        // The office has taken its withdrawal back, which the nodes do not know yet.
+        Err(failure) if failure.refused_for() == Some(DRAFT_WITHDRAWN) => true,
         Err(failure) if failure.refused_for().is_some() => false,
         Err(failure) => return Err(failure.into()),
     })

@@ -143,7 +143,7 @@ pub enum DraftStatus {
     Recorded(u64),
     /// The ledger rejected it, which is final.
     Rejected(RejectReason, String),
-    /// No node takes it, for example because somebody signed who is not registered.
+    /// No node takes it, for example because it is outdated, or somebody signed who is not registered.
     Invalid(DeskError),
     /// This office refused it.
     Refused,
@@ -203,7 +203,9 @@ impl DraftStatus {
             DraftState::Abandoned if item.meta.is_withdrawn => DraftStatus::Withdrawn,
             DraftState::Abandoned => DraftStatus::Refused,
             DraftState::Expired => DraftStatus::Expired,
-            DraftState::Invalid(failure) => DraftStatus::Invalid(failure.into()),
+            DraftState::Invalid(failure) | DraftState::Outdated(failure) => {
+                DraftStatus::Invalid(failure.into())
+            }
             DraftState::Blocked(RejectReason::LotteryWrongStage, _)
                 if has_ended(session, &item.entry).await? =>
             {

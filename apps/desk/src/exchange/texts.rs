@@ -10,6 +10,7 @@ messages! {
     renew_on_codes_page() "到“健康码”重新起草" "Renew it under \"Health codes\"";
     has_refused() "没有签，原因：" "refused to sign:";
     refused_by(names) "{names}没有签" "Refused by {names}";
+    withdrawn_with_ended_key() "撤回所用的正是这份草稿要停用的密钥，它可能已被盗用。签名前请通过其他渠道向该单位核实。" "The draft was withdrawn with the key that it ends, which a thief may hold. Ask that office over another channel before you sign.";
     is_withdrawn() "已撤回" "Withdrawn";
     draft_was_withdrawn() "起草单位已撤回这份草稿。" "The office that drafted this has withdrawn it.";
     own_draft_expired() "草稿已过期。重新起草后内容不变，其他单位须再签一次。" "The draft has expired. A renewed one says the same, and the others sign it again.";

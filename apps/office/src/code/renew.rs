@@ -4,7 +4,6 @@
 //! file of its own. Codes that were never issued, or belong to another region, are reported before anything is
 //! submitted. The result is what the map proves afterwards.
 
-use std::io::Read as _;
 use std::path::Path;
 
 use cairn_audit::code::days::Days;
@@ -15,7 +14,6 @@ use cairn_client::session::Session;
 use cairn_client::sign::{new_draft, sign_draft};
 use cairn_client::text::many;
 use cairn_client::{clock, file, private_file, system};
-use cairn_files::own_file;
 use cairn_ledger::apps::health_codes::code::rules::Renewal;
 use cairn_ledger::apps::health_codes::code::{MAX_CHUNK_CODES, NAMESPACE};
 use cairn_ledger::data::map;
@@ -203,19 +201,6 @@ fn interrupted(failure: Failure) -> Failure {
         return failure;
     }
     failure.map(|message| format!("{message}; run the same command again to renew the other codes"))
-}
-
-/// Whether [`Renewed::write_held_back`] may write here: there is no file, an empty one, or an earlier such list.
-pub fn may_hold_held_back(path: &Path) -> bool {
-    if !path.is_file() {
-        return !path.exists();
-    }
-    let mut start = Vec::new();
-    let read = own_file::open(path).and_then(|file| file.take(64).read_to_end(&mut start));
-    let start = String::from_utf8_lossy(&start);
-    // A spreadsheet program may have saved it again.
-    let header = start.trim_start_matches('\u{feff}').lines().next();
-    read.is_ok() && header.is_none_or(|line| line.split(',').eq(HELD_BACK_COLUMNS))
 }
 
 impl HeldBack {

@@ -4,41 +4,23 @@
 mod listed;
 mod versions;
 
-use std::ops::Range;
-
 use cairn_audit::scan::last_block_before;
 use cairn_audit::search::{Filter, Outcomes, Search};
-use cairn_client::cause::Intent;
-use cairn_client::entries::{self, KindSearch};
+use cairn_client::erasure::{erased_earlier, in_use};
 use cairn_client::failure::Failure;
 use cairn_client::form::kind_word;
-use cairn_client::kv::{self, Content};
 use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
 use cairn_client::text::{count, many, timestamp};
 use cairn_client::{drafts, system};
-use cairn_ledger::apps::health_codes::code::ORDER_NAMESPACE;
-use cairn_ledger::apps::health_codes::code::erasures::{self, ERASED_KINDS_NAMESPACE};
+use cairn_ledger::apps::health_codes::code::erasures;
 use cairn_ledger::edition::ERASURE_OF_KINDS;
-use cairn_ledger::encoding::canonical;
-use cairn_ledger::hash::Hash;
-use cairn_proto::v1::{self, CodeStatus, EntryKind};
+use cairn_proto::v1::{self, EntryKind};
 
 pub use self::versions::{of_positions, of_versions};
-use crate::code::appeal;
 
 /// The bodies are counted if that reads at most so many blocks and entries, which takes seconds.
 const MAX_COUNTED: u64 = 20_000;
-/// So many values, appeals or orders are named.
-const MAX_NAMED: usize = 10;
-/// The latest versions of so many names are read at once.
-const NAMES_AT_ONCE: usize = 1_000;
-
-/// Erasing latest values, open appeals, or the lists of orders in force.
-const IN_USE: Intent = Intent {
-    key: "BODIES_IN_USE",
-    option: "erase-in-use",
-};
 
 /// The erasure of all restricted bodies of `kind` that were recorded before `before_ms`.
 pub async fn before(
@@ -77,30 +59,6 @@ pub async fn before(
         before_ms,
         ..Default::default()
     })
-}
-
-/// Fails if a body of this kind erases all bodies of a kind, and some of them are still in use. The rules permit
-/// that, so whoever drafts such an erasure has to ask for it.
-///
-/// A stale response does no harm here: a body that is no longer in use never comes into use again.
-pub async fn refuse_in_use(session: &Session, kind: EntryKind, body: &[u8]) -> Result<(), Failure> {
-    let erasure = canonical::decode::<v1::BodyErasure>(body).ok();
-    let Some(erasure) =
-        erasure.filter(|erasure| kind == EntryKind::BodyErasure && erasure.kind != 0)
-    else {
-        return Ok(());
-    };
-    let earlier = erased_earlier(session, &erasure).await?;
-    let newest = session.checkpoint().await?;
-    let Some(last) = last_block_before(session, newest, erasure.before_ms).await? else {
-        return Ok(());
-    };
-    match in_use(session, &erasure, earlier.tree_size..last.tree_size).await? {
-        Some(Bilingual { zh, en }) => Err(IN_USE
-            .refusal(format!("no draft was written: {en}"))
-            .in_chinese(format!("没有起草。{zh}"))),
-        None => Ok(()),
-    }
 }
 
 /// The body of a draft that erases something.
@@ -168,7 +126,7 @@ pub async fn covered(
     let mut at_stake = None;
     told.push(match last.filter(|it| it.height >= erasure.through_height) {
         Some(last) => {
-            at_stake = in_use(session, erasure, earlier.tree_size..last.tree_size).await?;
+            at_stake = in_use(session, erasure).await?;
             added(session, erasure, &earlier, &last).await?
         }
         None => Bilingual::new(
@@ -180,138 +138,6 @@ pub async fn covered(
         Bilingual::new(format!("注意：{zh}"), format!("Warning: {en}"))
     }));
     Ok(told)
-}
-
-/// How far earlier erasures of the same kind have reached.
-async fn erased_earlier(
-    session: &Session,
-    erasure: &v1::BodyErasure,
-) -> Result<v1::ErasedKind, Failure> {
-    let all = session.map_message::<v1::ErasedKinds>(ERASED_KINDS_NAMESPACE, &[]);
-    let mut kinds = all.await?.unwrap_or_default().kinds.into_iter();
-    Ok(kinds
-        .find(|earlier| earlier.kind == erasure.kind)
-        .unwrap_or_default())
-}
-
-/// Describes the latest values, undecided appeals or orders in force that need one of the erased bodies among these
-/// leaves. None if there are none.
-async fn in_use(
-    session: &Session,
-    erasure: &v1::BodyErasure,
-    leaves: Range<u64>,
-) -> Result<Option<Bilingual>, Failure> {
-    let kind = erasure.kind();
-    // The first leaf whose body a case needs, and the id of the case.
-    let mut cases: Vec<(u64, Hash)> = Vec::new();
-    let (zh, en) = match kind {
-        EntryKind::NamedValue => {
-            cases = latest_values(session, erasure, &leaves).await?;
-            (
-                "仍是最新版本的登记内容会被清除",
-                "values that are the latest version of their names would be lost",
-            )
-        }
-        EntryKind::Appeal => {
-            let filed = appeal::all(session, &mut KindSearch::new(kind)).await?;
-            let open = filed.iter().filter(|it| {
-                it.state.decision.is_none() && erasures::has_restricted_body(&it.envelope)
-            });
-            cases.extend(
-                open.map(|it| (it.state.leaf_index, it.id))
-                    .filter(|(leaf, _)| leaves.contains(leaf)),
-            );
-            (
-                "尚未处理的申诉会失去健康码和申诉书的指纹",
-                "appeals that are not decided would lose their code and the hash of their statement",
-            )
-        }
-        EntryKind::StatusChunk => {
-            for (id, _) in KindSearch::new(EntryKind::StatusOrder)
-                .update_fully(session)
-                .await?
-            {
-                let state: Option<v1::OrderState> =
-                    session.map_message(ORDER_NAMESPACE, &id.0).await?;
-                let state = state.unwrap_or_default();
-                let is_in_force = state.applied
-                    && state
-                        .order
-                        .is_some_and(|it| restricts(&it, system::now_ms()));
-                let first = state.chunk_leaves.iter().find(|leaf| leaves.contains(leaf));
-                cases.extend(first.filter(|_| is_in_force).map(|leaf| (*leaf, *id)));
-            }
-            (
-                "仍然有效的赋码决定会失去名单",
-                "orders that are still in force would lose their lists",
-            )
-        }
-        _ => return Ok(None),
-    };
-    cases.sort_unstable();
-    let Some((first, _)) = cases.first() else {
-        return Ok(None);
-    };
-    let before = timestamp(entries::fetch(session, *first).await?.timestamp_ms);
-    let all = count(cases.len() as u64);
-    // A transaction can have several such values.
-    cases.dedup();
-    let ids = Vec::from_iter(cases.iter().take(MAX_NAMED).map(|(_, id)| id.to_string())).join(", ");
-    Ok(Some(Bilingual::new(
-        format!("{zh}，共 {all} 项，最早的是 {ids}。只清除 {before} 以前的内容，就不会涉及它们。"),
-        format!(
-            "{en}. There are {all}, and the oldest are {ids}. An erasure before {before} does not cover them."
-        ),
-    )))
-}
-
-/// For each restricted value among these leaves that is the latest version of its name, its entry's leaf and id.
-async fn latest_values(
-    session: &Session,
-    erasure: &v1::BodyErasure,
-    leaves: &Range<u64>,
-) -> Result<Vec<(u64, Hash)>, Failure> {
-    let filter = Filter {
-        from_leaf: leaves.start,
-        to_ms: Some(erasure.before_ms),
-        kinds: vec![EntryKind::NamedValue],
-        ..Filter::default()
-    };
-    let mut search = Search::new(session, &filter, &()).await?;
-    let mut latest_values = Vec::new();
-    loop {
-        let mut entries = Vec::new();
-        let mut name_hashes = Vec::new();
-        while entries.len() < NAMES_AT_ONCE
-            && let Some(found) = search.next().await?
-        {
-            if let Ok(leaf) = found.outcome
-                && found.height <= erasure.through_height
-            {
-                for write in found.writes().iter().filter(|write| !write.is_public) {
-                    entries.push((leaf, found.id));
-                    name_hashes.push(write.name_hash);
-                }
-            }
-        }
-        let is_last = entries.len() < NAMES_AT_ONCE;
-        let (versions, _) = kv::latest(session, &name_hashes).await?;
-        for ((leaf, id), latest) in entries.into_iter().zip(versions) {
-            let latest = latest.filter(|latest| !matches!(latest.content, Content::Erased(_)));
-            if latest.is_some_and(|latest| latest.state.leaf_index == leaf) {
-                latest_values.push((leaf, id));
-            }
-        }
-        if is_last {
-            return Ok(latest_values);
-        }
-    }
-}
-
-/// Whether the order restricts its codes at `now_ms` or later, as long as nothing else has changed them.
-pub(crate) fn restricts(order: &v1::StatusOrder, now_ms: u64) -> bool {
-    let has_lapsed = (1..=now_ms).contains(&order.lapses_at_ms);
-    order.on_lapse() > CodeStatus::Green || (order.status() > CodeStatus::Green && !has_lapsed)
 }
 
 /// How many bodies the blocks after the `earlier` erasure have. `last` is the last block before the erasure's time.

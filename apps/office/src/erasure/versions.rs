@@ -2,30 +2,36 @@
 
 use std::collections::BTreeSet;
 
+use cairn_audit::missing::Missing;
+use cairn_audit::search::{Filter, Outcomes, Search};
 use cairn_audit::values::{Recorded, Values};
+use cairn_client::author_search::AuthorKey;
 use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::ids::EntryKey;
 use cairn_client::kv::{self, Content, ReadOptions};
 use cairn_client::language::Bilingual;
+use cairn_client::progress::Progress;
 use cairn_client::session::{Session, rejected};
 use cairn_client::text::{count, many};
 use cairn_client::{authors, entries};
-use cairn_ledger::apps::kv::value_id;
+use cairn_ledger::apps::kv::{name_hash, value_id};
 use cairn_ledger::data::records::erased::ValueId;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify;
-use cairn_proto::v1;
+use cairn_proto::v1::{self, EntryKind};
 
 /// A review describes so many values one by one.
 const MAX_DESCRIBED: usize = 20;
 
-/// The erasure of these versions of an author's name, in entries of either kind.
+/// The erasure of these versions of an author's name, and of their copies in rejected entries. A retry leaves such a
+/// copy. The progress counts blocks.
 pub async fn of_versions(
     session: &Session,
     author: &Hash,
     name: &str,
     numbers: &[u64],
     legal_basis: String,
+    progress: &dyn Progress,
 ) -> Result<v1::BodyErasure, Failure> {
     let mut options = ReadOptions::default();
     options.with_history = true;
@@ -34,36 +40,112 @@ pub async fn of_versions(
         .await?
         .name
         .versions;
-    let mut entry_ids = BTreeSet::new();
-    let mut values = BTreeSet::new();
-    for number in numbers {
-        let refusal = |why: &str| Failure::failed(format!("version {number} of this name {why}"));
-        let version = history
+    let numbered = |number: u64| {
+        history
             .iter()
-            .find(|version| version.state.version == *number);
-        let version = version.ok_or_else(|| {
+            .find(|version| version.state.version == number)
+    };
+    let refusal =
+        |number: u64, why: &str| Failure::failed(format!("version {number} of this name {why}"));
+    let mut targets = Targets::default();
+    let mut erased = None;
+    for &number in numbers {
+        let version = numbered(number).ok_or_else(|| {
             let versions = many(history.len() as u64, "version");
-            refusal(&format!(
-                "does not exist: in this spelling, the name has {versions}"
-            ))
+            refusal(
+                number,
+                &format!("does not exist: in this spelling, the name has {versions}"),
+            )
         })?;
         if version.is_public {
-            return Err(refusal("is public, so it can never be erased"));
+            return Err(refusal(number, "is public, so it can never be erased"));
         }
         if let Content::Erased(leaf) = version.content {
-            return Err(refusal(&format!("is erased already, by leaf {leaf}")));
+            erased = Some(refusal(
+                number,
+                &format!("is erased already, by leaf {leaf}"),
+            ));
+            continue;
         }
-        match value_id(&version.state) {
-            Some(id) => values.insert(id),
-            None => entry_ids.insert(version.state.entry_id.clone()),
-        };
+        let entry_id = Hash::from_slice(&version.state.entry_id).unwrap_or_default();
+        targets.add(entry_id, value_id(&version.state).map(|id| id.position));
+    }
+    // A put tries a version only after it has read the version before.
+    let before = numbers.iter().min().and_then(|first| numbered(first - 1));
+    let filter = Filter {
+        from_leaf: before.map_or(0, |version| version.state.leaf_index),
+        authors: vec![AuthorKey::Id(*author)],
+        kinds: vec![EntryKind::NamedValue],
+        subject: Some(name_hash(&author.0, name)),
+        outcomes: Outcomes::Rejected,
+        ..Filter::default()
+    };
+    targets
+        .add_rejected(session, &filter, numbers, progress)
+        .await?;
+    if let Some(refusal) =
+        erased.filter(|_| targets.entry_ids.is_empty() && targets.values.is_empty())
+    {
+        return Err(refusal);
     }
     Ok(v1::BodyErasure {
-        entry_ids: entry_ids.into_iter().flatten().collect(),
-        values: values.into_iter().flat_map(ValueId::to_bytes).collect(),
+        entry_ids: targets.entry_ids.iter().flat_map(|id| id.0).collect(),
+        values: targets
+            .values
+            .into_iter()
+            .flat_map(ValueId::to_bytes)
+            .collect(),
         legal_basis,
         ..Default::default()
     })
+}
+
+/// What an erasure lists.
+#[derive(Default)]
+struct Targets {
+    entry_ids: BTreeSet<Hash>,
+    values: BTreeSet<ValueId>,
+}
+
+impl Targets {
+    /// Adds the value at `position` of a transaction, or else the body of the entry.
+    fn add(&mut self, entry_id: Hash, position: Option<u16>) {
+        match position {
+            Some(position) => self.values.insert(ValueId { entry_id, position }),
+            None => self.entry_ids.insert(entry_id),
+        };
+    }
+
+    /// Adds the restricted values that rejected entries have for these versions of the filter's name. No index has
+    /// rejected entries, so this reads the blocks.
+    async fn add_rejected(
+        &mut self,
+        session: &Session,
+        filter: &Filter,
+        numbers: &[u64],
+        progress: &dyn Progress,
+    ) -> Result<(), Failure> {
+        let mut search = Search::new(session, filter, progress).await?;
+        while let Some(found) = search.next().await? {
+            for write in found.writes() {
+                // A restricted `NAMED_VALUE` hides its version. No rejected value ever held, so erasing it is safe.
+                let is_copy = !write.is_public
+                    && Some(write.name_hash) == filter.subject
+                    && write
+                        .version
+                        .is_none_or(|version| numbers.contains(&version));
+                if is_copy
+                    && Missing::of_found(session, &found, write.position)
+                        .await?
+                        .erased_by()
+                        .is_none()
+                {
+                    self.add(found.id, write.position);
+                }
+            }
+        }
+        Ok(())
+    }
 }
 
 /// The erasure of the values at these positions of a transaction. A rejected transaction has made no versions, so

@@ -1,8 +1,35 @@
-//! What gates will need after an entry, for those who propose or sign it. No node has to be asked.
+//! What gates will need after an entry, for those who propose or sign it.
 
 use cairn_client::drafts;
+use cairn_client::index::{IndexSearch, RequiredAnswers};
 use cairn_client::language::Bilingual;
+use cairn_client::session::Session;
 use cairn_proto::v1::{self, EntryKind};
+
+/// Whether the ledger may have gates. Without a mandate, nobody can have issued a health code.
+pub async fn may_exist(session: &Session) -> bool {
+    if !session.chain.genesis.mandates.is_empty() {
+        return true;
+    }
+    let Ok(checkpoint) = session.at_any_age().checkpoint().await else {
+        return true;
+    };
+    let request = v1::ListLeavesRequest {
+        kinds: vec![EntryKind::MandateGrant.into()],
+        ..Default::default()
+    };
+    let mut search = IndexSearch::new(session, &checkpoint, request, RequiredAnswers::One);
+    search
+        .leaves_from(0)
+        .await
+        .is_none_or(|grants| !grants.is_empty())
+}
+
+/// Like [`of_draft`], but `None` on a ledger that has no gates.
+pub async fn on_ledger(session: &Session, entry: &v1::SignedEntry) -> Option<Bilingual> {
+    let needs = of_draft(entry)?;
+    may_exist(session).await.then_some(needs)
+}
 
 /// What gates need once this entry is recorded. None if they go on as before.
 pub fn of_draft(entry: &v1::SignedEntry) -> Option<Bilingual> {

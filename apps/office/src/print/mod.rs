@@ -6,4 +6,6 @@ pub mod paper;
 pub mod qr;
 pub(crate) mod titled_list;
 
+pub use titled_list::is_own_workbook;
+
 pub use self::page_address::page_address;

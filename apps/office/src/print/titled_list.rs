@@ -3,6 +3,9 @@
 //! Text is written as text, so no spreadsheet program runs a name as a formula or rounds a long number. Hidden
 //! characters are made visible.
 
+use std::io::Read as _;
+use std::path::Path;
+
 use cairn_client::language::Language;
 use cairn_ledger::encoding::visible;
 use maud::{DOCTYPE, PreEscaped, html};
@@ -14,6 +17,10 @@ use rust_xlsxwriter::{
 const ROWS_PER_SHEET: usize = 1_000_000;
 /// The row of the header, below the title and the line that says what the list shows.
 const HEADER: u32 = 2;
+/// The comment in the properties of every workbook that Cairn writes.
+const MARK: &str = "Written by Cairn";
+/// The properties of such a workbook are shorter than this.
+const MAX_PROPERTIES_BYTES: u64 = 1 << 16;
 /// The least and the most width of a column, in Latin letters.
 const NARROWEST: usize = 10;
 const WIDEST: usize = 44;
@@ -115,6 +122,7 @@ impl TitledList {
     fn xlsx_in_parts(&self, rows_per_sheet: usize) -> Result<Vec<u8>, XlsxError> {
         #[expect(clippy::disallowed_methods, reason = "this is the one writer")]
         let mut workbook = Workbook::new();
+        workbook.set_properties(&rust_xlsxwriter::DocProperties::new().set_comment(MARK));
         let widths = self.widths();
         // An empty list has a sheet, too.
         let parts = self.rows.chunks(rows_per_sheet);
@@ -216,6 +224,20 @@ fn last_column(widths: &[usize]) -> u16 {
 /// How wide a text is, in Latin letters.
 fn width(text: &str) -> usize {
     text.chars().map(|c| if c.is_ascii() { 1 } else { 2 }).sum()
+}
+
+/// Whether the file is a workbook that Cairn has written, and can write again.
+pub fn is_own_workbook(path: &Path) -> bool {
+    let properties = || {
+        let mut archive = zip::ZipArchive::new(cairn_files::own_file::open(path).ok()?).ok()?;
+        let part = archive.by_name("docProps/core.xml").ok()?;
+        let mut text = String::new();
+        part.take(MAX_PROPERTIES_BYTES)
+            .read_to_string(&mut text)
+            .ok()?;
+        Some(text)
+    };
+    properties().is_some_and(|properties| properties.contains(MARK))
 }
 
 #[cfg(test)]

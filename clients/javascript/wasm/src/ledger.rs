@@ -3,13 +3,15 @@
 use std::sync::Arc;
 
 use cairn_json::{lottery_rules, newer, read, words};
+use cairn_ledger::apps::health_codes::code::erasures;
+use cairn_ledger::apps::kv::guessable;
 use cairn_ledger::chain::{Chain, NEWEST_RULES};
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::data::header;
 use cairn_ledger::edition::{LINEARIZABLE_READS, TRANSACTIONS};
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::engine::kinds::chosen_visibility;
-use cairn_ledger::entry::{self, Draft, again, draft_lifetime};
+use cairn_ledger::entry::{self, Draft, again, draft_lifetime, draft_mark};
 use cairn_ledger::runtime::idempotency;
 use cairn_ledger::verify::VerifiedValue;
 use cairn_ledger::verify::pinned::Pinned;
@@ -160,6 +162,8 @@ impl Known {
                 format!("the rules would reject this entry, so it was not signed: {detail}"),
             ))
         })?;
+        guessable::check_body(kind.kind, chosen_visibility(kind.kind, public), &body)
+            .map_err(|message| error_of("Refused", guessable::NAME_GUESSABLE, message))?;
         let lifetime_ms = again::lifetime_ms(self.pinned.chain());
         let approvers = approvers.chunks(32).map(key);
         Ok(Wanted {
@@ -178,10 +182,17 @@ impl Known {
         })
     }
 
+    /// Whether the entry erases all bodies of a kind whose bodies can still be in use.
+    #[wasm_bindgen(js_name = mayEraseInUse)]
+    pub fn may_erase_in_use(&self, wanted: &Wanted) -> bool {
+        erasures::of_kind_in_use(wanted.draft.kind, &wanted.draft.body).is_some()
+    }
+
     /// Signs the entry with 16 random bytes. Others have time to approve it. Returns a draft file.
     pub fn sign(&self, wanted: &Wanted, random: &[u8]) -> Result<String, JsError> {
         let nonce = random.try_into();
         let nonce = nonce.map_err(|_| JsError::new("16 random bytes are needed"))?;
+        let nonce = draft_mark::nonce(wanted.draft.kind, None, nonce);
         let now_ms = wanted.draft.not_after_ms - wanted.lifetime_ms;
         let lifetime_ms = draft_lifetime::of(self.pinned.chain(), wanted.draft.kind);
         Ok(self.compose_entry(wanted, nonce, now_ms + lifetime_ms))

@@ -295,6 +295,7 @@ fn read_options(json: &str) -> Result<Options, JsError> {
         goal,
         idempotency_key: given["idempotencyKey"].as_str().map(str::to_owned),
         allow_confusable: given["allowConfusable"] == true,
+        allow_guessable: given["allowGuessable"] == true,
         allow_unerasable: given["allowUnerasable"] == true,
         may_skip_read: mode == Mode::Transaction,
     })
@@ -380,6 +381,7 @@ fn describe(error: PutError) -> (&'static str, &'static str, String) {
         PutError::Refused { reason, message } => {
             let advice = match reason {
                 LEDGER_CANNOT_ERASE => "; if that is intended, pass { allowUnerasable: true }",
+                "NAME_GUESSABLE" => "; if that is intended, pass { allowGuessable: true }",
                 "NAME_CONFUSABLE" => "; if that is intended, pass { allowConfusable: true }",
                 "APPROVAL_MISSING" => "; draftTransaction creates the draft",
                 _ => "",

@@ -141,6 +141,7 @@ class _Put:
     idempotency_key: str | None
     allow_confusable: bool
     allow_unerasable: bool
+    allow_guessable: bool
 
     def __post_init__(self) -> None:
         if not isinstance(self.idempotency_key, (str, type(None))):
@@ -223,6 +224,7 @@ class Ledger:
         approvers: Sequence[Key] = (),
         public: bool | None = None,
         idempotency_key: str | None = None,
+        erase_in_use: bool = False,
     ) -> Status:
         """Signs an entry, submits it, and waits until it is certified.
 
@@ -236,16 +238,21 @@ class Ledger:
         same idempotency key and the same signing `key` returns the first entry, with `is_new` false. If the fields differ,
         the later call raises `Refused`. Without an idempotency key, the library detects only identical calls within five
         minutes.
+
+        A "body-erasure" of a whole kind fails with the cause "BODIES_IN_USE" if it covers the latest value of a name, an
+        undecided appeal, or the list of an order in force. `erase_in_use=True` erases those too.
         """
-        entry = (kind, json_of("the fields", fields), public)
+        entry = (kind, json_of("the fields", fields), public, erase_in_use)
         return _status(self._session.record(entry, key, list(approvers), idempotency_key))
 
-    def sign(self, kind: str, fields: Mapping[str, Any], key: Key, *, public: bool | None = None) -> Entry:
+    def sign(
+        self, kind: str, fields: Mapping[str, Any], key: Key, *, public: bool | None = None, erase_in_use: bool = False
+    ) -> Entry:
         """Signs an entry as the author, without submitting it. Each call creates a different entry.
 
-        The entry can be recorded until the time in `fields["envelope"]["not_after_ms"]`. `public` works as in `record`.
+        The entry can be recorded until the time in `fields["envelope"]["not_after_ms"]`. The options work as in `record`.
         """
-        return Entry(self._session.sign(kind, json_of("the fields", fields), public, key))
+        return Entry(self._session.sign((kind, json_of("the fields", fields), public, erase_in_use), key))
 
     def check(self, entry: Entry) -> list[str]:
         """Performs a dry run, and returns a description of each approval that the entry still needs.
@@ -278,6 +285,7 @@ class Ledger:
         idempotency_key: str | None = None,
         allow_confusable: bool = False,
         allow_unerasable: bool = False,
+        allow_guessable: bool = False,
     ) -> Written:
         """Writes a value to a name in the author's register (key-value store), and waits until the write is certified.
 
@@ -298,13 +306,16 @@ class Ledger:
         - "IDEMPOTENCY_KEY_USED": an earlier call has used the idempotency key for another request.
         - "VALUE_RESTRICTED": the value is public, the latest version is restricted, and there is no `if_version`.
         - "NAME_CONFUSABLE": the name is new, and looks like an existing name. `allow_confusable=True` creates it anyway.
+        - "NAME_GUESSABLE": the name is new and restricted, and contains an identity number, a mobile number or an email
+          address. `allow_guessable=True` creates it anyway.
         - "LEDGER_CANNOT_ERASE": the value is restricted, and the ledger has no granters. `allow_unerasable=True` writes it
           anyway.
         """
         if not isinstance(public, bool):
             raise Usage("public must be True or False")
         values = _values([Write(name, value, if_version)], public)
-        (written,) = self._session.put(_Put(values, "single", idempotency_key, allow_confusable, allow_unerasable), key)
+        request = _Put(values, "single", idempotency_key, allow_confusable, allow_unerasable, allow_guessable)
+        (written,) = self._session.put(request, key)
         return Written(*written)
 
     def put_many(
@@ -317,6 +328,7 @@ class Ledger:
         idempotency_key: str | None = None,
         allow_confusable: bool = False,
         allow_unerasable: bool = False,
+        allow_guessable: bool = False,
     ) -> dict[str, Written]:
         """Like `put`, but for many names. The call is not atomic.
 
@@ -332,7 +344,8 @@ class Ledger:
         if expected.keys() - values.keys():
             raise Usage("if_versions has a name that is not among the values")
         puts = [(name, value_of(name, value), public, expected.get(name)) for name, value in values.items()]
-        results = self._session.put(_Put(puts, "list", idempotency_key, allow_confusable, allow_unerasable), key)
+        request = _Put(puts, "list", idempotency_key, allow_confusable, allow_unerasable, allow_guessable)
+        results = self._session.put(request, key)
         return {name: Written(*written) for name, written in zip(values, results)}
 
     def transaction(
@@ -344,6 +357,7 @@ class Ledger:
         idempotency_key: str | None = None,
         allow_confusable: bool = False,
         allow_unerasable: bool = False,
+        allow_guessable: bool = False,
     ) -> dict[str, Written]:
         """Writes up to 1,000 names atomically, in one entry. Requires edition 10.
 
@@ -353,7 +367,8 @@ class Ledger:
         Raises `Refused` for the same reasons as `put`. After "VERSION_CONFLICT", the error's `names` lists all conflicting
         names.
         """
-        request = _Put(_values(writes, public), "transaction", idempotency_key, allow_confusable, allow_unerasable)
+        values = _values(writes, public)
+        request = _Put(values, "transaction", idempotency_key, allow_confusable, allow_unerasable, allow_guessable)
         results = self._session.put(request, key)
         return {write.name: Written(*written) for write, written in zip(writes, results)}
 
@@ -366,13 +381,15 @@ class Ledger:
         idempotency_key: str | None = None,
         allow_confusable: bool = False,
         allow_unerasable: bool = False,
+        allow_guessable: bool = False,
     ) -> Entry | None:
         """Like `transaction`, but returns the signed entry without submitting it. Use this if the author has an approver.
 
         The approver calls `approve`, and then anybody can `submit` the entry. Returns None if the transaction needs no
         entry.
         """
-        request = _Put(_values(writes, public), "transaction", idempotency_key, allow_confusable, allow_unerasable)
+        values = _values(writes, public)
+        request = _Put(values, "transaction", idempotency_key, allow_confusable, allow_unerasable, allow_guessable)
         content = self._session.draft_transaction(request, key)
         return None if content is None else Entry(content)
 

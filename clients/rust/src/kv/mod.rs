@@ -36,7 +36,7 @@ pub use latest::latest;
 pub use link::link;
 pub use list::{ListOptions, list};
 pub use put::{Call, PutOptions, draft_transaction, put, put_all, put_with, transaction};
-pub use refusals::{check_report, over_quota};
+pub use refusals::{check_author, check_report, over_quota};
 pub use watch::{Watch, WatchOptions, watch};
 
 use crate::cause_key::{OLD_ANSWER, WRONG_ANSWER};

@@ -21,6 +21,12 @@ const CONFUSABLE: Intent = Intent {
     option: "allow-confusable",
 };
 
+/// Creating a restricted name that contains personal data.
+const GUESSABLE: Intent = Intent {
+    key: kv::guessable::NAME_GUESSABLE,
+    option: "allow-guessable",
+};
+
 /// Reading the values of an author whose key is revoked.
 const REVOKED: Intent = Intent {
     key: "AUTHOR_REVOKED",
@@ -66,7 +72,7 @@ impl Failure {
 }
 
 /// Fails if the author's key is revoked, unless the caller has asked for such values.
-pub(super) fn check_author(is_revoked: bool, allow_revoked: bool) -> Result<(), Failure> {
+pub fn check_author(is_revoked: bool, allow_revoked: bool) -> Result<(), Failure> {
     kv::check_author(is_revoked, allow_revoked).map_err(|(reason, message)| {
         refused(reject_reason(reason), message).because(Cause::NeedsIntent(REVOKED))
     })
@@ -77,6 +83,9 @@ pub(super) fn put_failure(error: PutError) -> Failure {
         PutError::Invalid(message) => Failure::usage(message),
         PutError::Refused { reason, message } if reason == UNERASABLE.key => {
             refused(reason, message).because(Cause::NeedsIntent(UNERASABLE))
+        }
+        PutError::Refused { reason, message } if reason == GUESSABLE.key => {
+            refused(reason, message).because(Cause::NeedsIntent(GUESSABLE))
         }
         PutError::Refused { reason, message } => refused(reason, message),
         PutError::NotSigned(error) => error.into(),

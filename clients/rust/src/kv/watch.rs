@@ -277,7 +277,8 @@ impl Watch {
         let ask = move |link| async move {
             // A node that is behind would refuse the request, because it does not know these leaves.
             let checkpoint = session.checkpoint_of(link).await?.value;
-            MinTreeSize(locations[0].0 + 1).check_size(checkpoint.header().tree_size)?;
+            let last_leaf = locations.last().map_or(0, |(leaf, _)| *leaf);
+            MinTreeSize(last_leaf + 1).check_size(checkpoint.header().tree_size)?;
             let mut page = page.clone();
             own::add_bodies(session, link, key, &mut page)
                 .await

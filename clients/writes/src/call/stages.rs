@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use cairn_ledger::apps::kv::confusable::Search;
 use cairn_ledger::apps::kv::decide::{self, Outcome};
+use cairn_ledger::apps::kv::guessable;
 use cairn_proto::v1::RejectReason;
 
 use super::{Progress, PutCall, Stage, Task};
@@ -107,6 +108,15 @@ impl PutCall<'_> {
         }
         self.stage = Stage::CheckingNames;
         let new = self.indexes_where(|row| row.decision.outcome == Outcome::New);
+        if !self.options.allow_guessable {
+            let puts = new.iter().map(|index| &self.writes[*index].put);
+            for put in puts.filter(|put| !put.is_public) {
+                guessable::check(&put.name).map_err(|message| PutError::Refused {
+                    reason: guessable::NAME_GUESSABLE,
+                    message,
+                })?;
+            }
+        }
         if !self.options.allow_confusable && !new.is_empty() {
             let names = self.writes.iter().map(|write| write.put.name.clone());
             let search = Search::new(names.collect(), &BTreeSet::from_iter(new));

@@ -31,6 +31,8 @@ pub struct Saved {
     /// The proof. It may lack the genesis and changes of members: see [`Saved::check_complete`]. The response of
     /// `GetCheckpoint` is a consistency receipt without a held checkpoint.
     pub file: v1::ProofFile,
+    /// The acts in the response of `ListOrders`, which are in the log that the proof is about.
+    pub acts: Option<v1::ActRange>,
     /// The facts that HTTP adds beside the proof.
     claims: Map<String, Value>,
     unproven: BTreeSet<String>,
@@ -66,6 +68,7 @@ pub fn read(text: &str) -> Result<Saved, SavedError> {
         saved
             .unproven
             .extend(object.unproven.into_iter().map(str::to_owned));
+        saved.acts = saved.acts.take().or(object.acts);
         if let Value::Object(facts) = object.fields {
             if matches!(response, Response::Proof(_)) {
                 saved.claims = facts;

@@ -70,6 +70,8 @@ pub(super) struct Object {
     pub(super) fields: Value,
     /// The names of decoded fields that the proof does not cover.
     pub(super) unproven: Vec<&'static str>,
+    /// The acts in the response of `ListOrders`, which are in the proven log.
+    pub(super) acts: Option<v1::ActRange>,
     /// Whether it has the JSON of the HTTP interface, and not that of grpcurl.
     is_http: bool,
 }
@@ -91,6 +93,7 @@ impl Object {
         Object {
             fields,
             unproven: Vec::new(),
+            acts: None,
             is_http,
         }
     }
@@ -216,9 +219,11 @@ impl Object {
             let log = canonical::decode(&value_of(&receipt)).ok();
             let has_acts = !value_of(&receipt).is_empty();
             let log = log.filter(|_| has_acts).unwrap_or_else(acts::nothing);
-            let is_in_log = response
-                .range
-                .is_none_or(|range| acts::verify_range(&log, &range).is_ok());
+            self.acts = response.range;
+            let is_in_log = self
+                .acts
+                .as_ref()
+                .is_none_or(|range| acts::verify_range(&log, range).is_ok());
             agree(
                 "range",
                 receipt.namespace == code::ACTS_OF_NAMESPACE && is_in_log,

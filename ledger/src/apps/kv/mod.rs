@@ -9,11 +9,12 @@
 //! version, and that a history is read from the latest version back.
 //!
 //! `rules` accepts or rejects writes. For clients, `decide` determines what a write does, `confusable` finds new
-//! names that look like existing names, and `put` creates the entries. `recorded` reads the writes of an entry of
+//! names that look like existing names, `guessable` finds personal data in names, and `put` creates the entries. `recorded` reads the writes of an entry of
 //! either kind. `prove` creates the proofs, and [`crate::verify::kv`] verifies them.
 
 pub mod confusable;
 pub mod decide;
+pub mod guessable;
 pub mod prove;
 mod put;
 pub mod recorded;

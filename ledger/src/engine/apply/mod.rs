@@ -470,6 +470,21 @@ pub fn dry_run(
     })
 }
 
+/// Whether the entry lacks an approval, whatever its lifetime is. A block checks the lifetime first, and so would
+/// record an expired draft as rejected, which publishes a body that nobody has approved.
+pub fn lacks_approval(
+    chain: &Chain,
+    state: &dyn StateRead,
+    entry: &Admitted,
+    now_ms: u64,
+) -> Result<bool, StateError> {
+    if !depends_on_approvals(entry) {
+        return Ok(false);
+    }
+    let dry_run = in_next_block(chain, state, entry, now_ms, kinds::apply)?;
+    Ok(!dry_run.awaited.is_empty())
+}
+
 /// The result of `decide` for the entry in a hypothetical next block.
 fn in_next_block(
     chain: &Chain,

@@ -163,7 +163,8 @@ impl Index<'_> {
             .collect())
     }
 
-    fn find(
+    /// The first page of the leaves `within` that meet the conditions of `request`.
+    pub(crate) fn find(
         &self,
         request: &v1::ListLeavesRequest,
         within: Range<u64>,

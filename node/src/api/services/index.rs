@@ -7,12 +7,12 @@ use cairn_ledger::edition::TRANSACTIONS;
 use cairn_ledger::engine::index::{MAX_SIGNERS, PAGE};
 use cairn_proto::v1;
 use cairn_proto::v1::index_service_server::IndexService;
-use tonic::{Code, Request, Response, Status};
+use tonic::{Request, Response, Status};
 
 use super::ledger::entries;
 use super::reader::{ReadOptions, Reader, hash};
 use crate::api::audit_log::RestrictedAccess;
-use crate::api::errors::{Failure, invalid, reason};
+use crate::api::errors::{self, invalid};
 use crate::backend::Backend;
 use crate::index::Index;
 
@@ -62,11 +62,6 @@ fn searched_size(reader: &Reader, requested: u64) -> Result<u64, Status> {
     })
 }
 
-fn not_ready() -> Status {
-    let message = "this node is still building its index: try another node, or use ListEntries";
-    Failure::new(Code::Unavailable, reason::INDEX_NOT_READY, message).into()
-}
-
 #[tonic::async_trait]
 impl IndexService for IndexApi {
     async fn list_leaves(
@@ -86,7 +81,7 @@ impl IndexService for IndexApi {
                 }
                 index.answer(&request, size, chain_id, key).map(Some)
             });
-        let response = response.ok_or_else(not_ready)?.ok_or_else(|| {
+        let response = response.ok_or_else(errors::index_not_ready)?.ok_or_else(|| {
             invalid(
                 "kinds",
                 "has NAMED_VALUE, but later versions are in transactions: add TRANSACTION, and read its writes",
@@ -113,7 +108,9 @@ impl IndexService for IndexApi {
             .search(&reader.view, size, |index, chain_id, key| {
                 index.list_names(&request, size, chain_id, key)
             });
-        response.map(Response::new).ok_or_else(not_ready)
+        response
+            .map(Response::new)
+            .ok_or_else(errors::index_not_ready)
     }
 
     async fn batch_get_entries(

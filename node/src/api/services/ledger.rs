@@ -28,6 +28,7 @@ use tonic::{Code, Request, Response, Status, Streaming};
 use super::answers::Answers;
 use super::blocks::{self, Blocks};
 use super::disk_reads::answer;
+use super::draft_check::DraftCheck;
 use super::map_reads::{self, MapRead};
 use super::reader::{ByteBudget, MAX_CHANGES_BYTES, MAX_LIST_BYTES, Page, Reader, hash, page_size};
 use super::submit::Submission;
@@ -65,16 +66,16 @@ pub struct LedgerApi {
 }
 
 impl LedgerApi {
-    /// Answers from `backend`; its streams end with `stop`.
+    /// Answers from `backend`; its streams end with `stop`. A replica has no `drafts`, and takes no entries.
     pub fn new(
         backend: Backend,
         chain: Arc<Chain>,
         stop: CancellationToken,
         restricted: RestrictedAccess,
+        drafts: Option<DraftCheck>,
     ) -> Self {
-        let core = backend.core().cloned();
         Self {
-            submission: core.map(|core| Submission::new(core, chain.clone())),
+            submission: drafts.map(Submission::new),
             backend,
             chain,
             watchers: Arc::new(Semaphore::new(MAX_WATCHERS)),
@@ -347,7 +348,11 @@ impl LedgerService for LedgerApi {
     ) -> Result<Response<v1::GetLeaderStatusResponse>, Status> {
         // The public does not learn which member leads, because that member is the best target for a flood.
         let has_leader = self.backend.core().map(|core| core.leader().is_some());
-        Ok(Response::new(v1::GetLeaderStatusResponse { has_leader }))
+        let uncompared = self.backend.core().map(Core::uncompared_members);
+        Ok(Response::new(v1::GetLeaderStatusResponse {
+            has_leader,
+            uncompared_members: uncompared.unwrap_or_default(),
+        }))
     }
 
     async fn list_equivocations(

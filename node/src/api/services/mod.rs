@@ -1,6 +1,6 @@
 //! The gRPC services: they turn requests into calls of consensus and reads of the certified state.
 //!
-//! - `ledger`: entries, receipts and proofs, with `submit` for writes, `blocks` for streams,
+//! - `ledger`: entries, receipts and proofs, with `submit` and `draft_check` for writes, `blocks` for streams,
 //!   `map_reads`, `consistency` and `equivocations`.
 //! - `lottery`, `code`, `kv`: reads of lotteries, health codes and registers; `index`: searches of entries.
 //! - `replica`: the map and its changes, for replicas; `audit`: the whole state, for auditors.
@@ -17,6 +17,7 @@ mod blocks;
 pub mod code;
 mod consistency;
 mod disk_reads;
+pub mod draft_check;
 mod equivocations;
 pub mod inbox;
 pub mod index;

@@ -26,6 +26,7 @@ use tokio::time::{Instant, timeout_at};
 use tonic::metadata::MetadataMap;
 use tonic::{Code, Status, Streaming};
 
+use super::draft_check::DraftCheck;
 use crate::api::errors::{self, Failure, invalid, overloaded, reason};
 use crate::api::limits::deadline::grpc_timeout;
 use crate::api::limits::request_budget::IDLE_TIMEOUT;
@@ -61,6 +62,7 @@ pub struct Submission {
     /// The node's consensus.
     pub core: Core,
     pub chain: Arc<Chain>,
+    drafts: Arc<DraftCheck>,
     explain_lock: Arc<Mutex<()>>,
     writers: Arc<Semaphore>,
     waiting: Arc<Semaphore>,
@@ -68,10 +70,11 @@ pub struct Submission {
 
 impl Submission {
     /// Creates the submission path of one listener.
-    pub fn new(core: Core, chain: Arc<Chain>) -> Self {
+    pub fn new(drafts: DraftCheck) -> Self {
         Self {
-            core,
-            chain,
+            core: drafts.core.clone(),
+            chain: drafts.chain.clone(),
+            drafts: Arc::new(drafts),
             explain_lock: Arc::default(),
             writers: Arc::new(Semaphore::new(MAX_WRITERS)),
             waiting: Arc::new(Semaphore::new(MAX_WAITING)),
@@ -85,7 +88,7 @@ impl Submission {
         wait_for: v1::WaitFor,
         metadata: &MetadataMap,
     ) -> Result<v1::EntryStatus, Status> {
-        let entry = self.admit(&entry)?;
+        let entry = self.admit_for_block(&entry)?;
         let permit = self.waiting.try_acquire();
         let wait = if permit.is_ok() {
             wait_time(metadata)
@@ -272,7 +275,15 @@ impl Submission {
         if entry.is_empty() {
             return Err(invalid("entry", "is missing"));
         }
-        self.core.admit(entry).map_err(not_admitted)
+        let entry = self.core.admit(entry).map_err(not_admitted)?;
+        self.drafts.refuse_outdated(&entry)?;
+        Ok(entry)
+    }
+
+    fn admit_for_block(&self, entry: &Bytes) -> Result<Admitted, Status> {
+        let entry = self.admit(entry)?;
+        self.drafts.refuse_unapproved(&entry)?;
+        Ok(entry)
     }
 
     /// Submits a stream of entries in order, and sends their statuses to `out` in the same order.
@@ -357,7 +368,7 @@ impl Submission {
         while let Some(request) = next {
             bytes += request.as_ref().map_or(0, |request| request.entry.len());
             let request = request.map_err(errors::with_error_info);
-            match request.and_then(|request| self.admit(&request.entry)) {
+            match request.and_then(|request| self.admit_for_block(&request.entry)) {
                 Ok(entry) => admitted.push(entry),
                 Err(status) => return (admitted, Some(StreamEnd::Failed(status))),
             }

@@ -73,6 +73,10 @@ const BOUNDS: &[(&str, Bound)] = &[
         "GetEntryStatusResponse.awaited_cosigners",
         Bytes(MAX_MEMBERS * 250),
     ),
+    (
+        "GetLeaderStatusResponse.uncompared_members",
+        Bytes(MAX_MEMBERS * 20),
+    ),
     ("CheckEntryResponse.detail", Bytes(1_000)),
     ("CheckEntryResponse.awaited", Bytes(4_000)),
     // One for each rule about approvals, with the members' or granters' ids.

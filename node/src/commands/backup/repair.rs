@@ -28,7 +28,7 @@ use super::{TempFolder, put_back};
 use crate::commands::fsck;
 use crate::config::{Config, setup};
 use crate::disk::data_folder::{self, DataFolder};
-use crate::disk::old_data::DAMAGED_PREFIX;
+use crate::disk::old_data::{self, DAMAGED_PREFIX};
 use crate::disk::{backup_lock, damage, mount};
 use crate::monitoring::deployment::Deployment;
 use crate::monitoring::last_fault;
@@ -278,9 +278,16 @@ fn replace_log(data: &Path, plan: &LogRepair<'_>) -> anyhow::Result<()> {
 
 fn replace_state(part: &TempFolder, folder: &DataFolder) -> anyhow::Result<()> {
     if mount::holds(folder.path(), "ledger") {
+        let note = old_data::note_of_state(folder.path());
+        let damaged = set_aside(folder)?;
+        old_data::leave_note(folder.path(), &damaged, note.as_deref())?;
+        let next = match note {
+            Some(_) => "the node deletes it after catching up",
+            None => "delete it once the node runs again",
+        };
         log::print(format_args!(
-            "the damaged state is in {}: delete it once the node runs again",
-            set_aside(folder)?.display()
+            "the damaged state is in {}: {next}",
+            damaged.display()
         ));
     }
     adopt(part, folder)

@@ -168,6 +168,29 @@ pub(super) fn plan(request: &Request) -> anyhow::Result<KeyPlan> {
     })
 }
 
+/// Plans the end of a rotation. Fails while the node may still need its present keys.
+pub(super) fn plan_finish(config: &Config) -> anyhow::Result<Vec<Change>> {
+    let in_use = next_files_in_use(config);
+    let mut changes = Vec::new();
+    let mut staged = None;
+    for (purpose, path) in places(config)? {
+        let mut slot = Slot::read(purpose, path)?;
+        if in_use.contains(&slot.next_path) {
+            changes.push(slot.finish_rotation());
+        } else if slot.next != Installed::Missing {
+            staged = Some(slot.next_path);
+        }
+    }
+    if let Some(staged) = staged.filter(|_| changes.is_empty()) {
+        bail!(
+            "the node has not switched to {} yet, so nothing was changed. The node switches when the rotation is \
+             certified",
+            staged.display()
+        );
+    }
+    Ok(changes)
+}
+
 /// The files in `next` that the node has switched to. Without its data, that is unknown.
 fn next_files_in_use(config: &Config) -> Vec<PathBuf> {
     let read = || {

@@ -45,6 +45,7 @@ failing that, as the owner of keys/.
 Examples:
   cairn-node install node                          # a new node, from cairn member init
   cairn-node install new-node                      # a rotation, from cairn member rekey
+  cairn-node install --finish                      # after the node has switched to the new keys
   cairn-node install new --new-member              # a replaced member, or a disaster recovery
   cairn-node install node --config ~/cairn/node.toml  # without root";
 
@@ -52,8 +53,11 @@ Examples:
 #[derive(Debug, clap::Args)]
 pub struct InstallArgs {
     /// The directory that cairn member init or cairn member rekey wrote, or its node subdirectory
-    #[arg(value_name = "DIR")]
-    source: PathBuf,
+    #[arg(value_name = "DIR", required_unless_present = "finish")]
+    source: Option<PathBuf>,
+    /// End a rotation: once the node has switched to the keys in keys/next, move them over the old keys
+    #[arg(long, conflicts_with_all = ["source", "new_member"])]
+    finish: bool,
     /// Where to install the node's settings; the other files go to the paths that the settings specify
     #[arg(long, short, env = "CAIRN_CONFIG", value_name = "FILE", default_value = PACKAGED_SETTINGS)]
     config: PathBuf,
@@ -68,7 +72,10 @@ pub struct InstallArgs {
 pub(super) fn run(args: &InstallArgs) -> anyhow::Result<()> {
     let settings = std::path::absolute(&args.config)?;
     let flags = Flags::for_settings(settings.clone(), args.data.clone());
-    let mut source = Source::open(&args.source)?;
+    let Some(source) = &args.source else {
+        return finish_rotation(&Config::load(flags)?, &settings);
+    };
+    let mut source = Source::open(source)?;
     // Another installation must not change what this one has checked.
     let folder = settings.parent().filter(|folder| folder.is_dir());
     let _lock = folder.map(cairn_files::lock_folder).transpose()?;
@@ -118,6 +125,22 @@ pub(super) fn run(args: &InstallArgs) -> anyhow::Result<()> {
     Ok(())
 }
 
+fn finish_rotation(config: &Config, settings: &Path) -> anyhow::Result<()> {
+    let _lock = settings
+        .parent()
+        .map(cairn_files::lock_folder)
+        .transpose()?;
+    let installer = Installer {
+        user: ServiceUser::find(&config.data, Some(&config.member()?.cosign_key))?,
+        trusts_settings: is_controlled_by_root(settings),
+    };
+    let changes = installer.as_user(|| keys::plan_finish(config))?;
+    if changes.is_empty() {
+        log::print("unchanged  no keys are staged, so no rotation is left to finish");
+    }
+    changes.iter().try_for_each(|change| installer.make(change))
+}
+
 /// Empties the data directory. No node can start until the returned lock is dropped.
 fn move_old_data(data: &Path) -> anyhow::Result<DataFolder> {
     mount::check(data)?;
@@ -132,7 +155,8 @@ fn move_old_data(data: &Path) -> anyhow::Result<DataFolder> {
     let old = old_data::move_all(&folder).context("the keys were not replaced")?;
     if let Some(old) = old {
         log::print(format_args!(
-            "moved      the old data into {}. Never start a node from them, and delete them once this node runs",
+            "moved      the old data into {}. Never start a node from them. The node deletes them once it \
+             can prove that it has their blocks",
             old.display()
         ));
     }

@@ -101,8 +101,8 @@ fn recover(config: &Config, args: &RecoverArgs) -> anyhow::Result<()> {
         wait_for_conditions(&mut setup, &mut progress)?;
         let old = old_data::move_aside(&folder)?;
         log::print(format_args!(
-            "moved      the node's data into {}, because {why}. Never start a node from them, and delete them once \
-             this node runs",
+            "moved      the node's data into {}, because {why}. Never start a node from them. The node deletes \
+             them once it can prove that it has their blocks",
             old.display()
         ));
     }

@@ -11,10 +11,6 @@ use crate::commands::fsck;
 use crate::disk::data_folder::{self, DataFolder};
 use crate::disk::{CLOSE_TIMEOUT, mount, old_data};
 
-/// What is moved. The Raft log goes last, so that a command that is interrupted finds the folder unusable again.
-/// The owner and the changes of members stay, because they are still true.
-const PARTS: [&str; 4] = ["ledger", "index", "inbox", "raft"];
-
 /// Why the data in the folder are unusable. `None`: the recovery can begin or continue with them. Fails if they are
 /// intact, or if that is unknown.
 pub(super) fn why_unusable(folder: &DataFolder) -> anyhow::Result<Option<&'static str>> {
@@ -68,10 +64,11 @@ fn open(folder: &DataFolder) -> anyhow::Result<Arc<dyn Disk>> {
     )?))
 }
 
-/// Moves the node's data into `old`, and returns that folder. Nothing there is overwritten.
+/// Moves the node's data into `old`, and returns that folder. The owner and the changes of members stay,
+/// because they are still true.
 pub(super) fn move_aside(folder: &DataFolder) -> anyhow::Result<PathBuf> {
     let data = folder.path();
-    let old = old_data::move_parts(folder, &PARTS.map(|part| data.join(part)))?;
+    let old = old_data::move_parts(folder, &old_data::DATABASES.map(|part| data.join(part)))?;
     data_folder::forget_members(data)
         .with_context(|| format!("cannot write to {}", data.display()))?;
     Ok(old)

@@ -72,6 +72,7 @@ const KINDS: &[(&str, Option<&str>)] = &[
     ("raft/N.log", None),
     ("raft/N.sst", None),
     ("raft/OPTIONS-N", None),
+    ("raft/ORIGIN", None),
     ("raft/TAIL-MARKER", None),
 ];
 

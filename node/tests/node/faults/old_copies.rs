@@ -44,6 +44,47 @@ async fn an_old_copy_of_a_data_folder_stops_its_node_and_the_newer_one_goes_on()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn a_majority_of_copies_waits_for_the_last_member_or_for_its_operators() {
+    let mut cluster = Cluster::new();
+    cluster.form().await;
+    cluster.certified(1, cluster.evidence(1)).await;
+    for id in 1..=4 {
+        cluster.stop(id).await;
+    }
+    for id in 1..=3 {
+        let data = cluster.data(id);
+        let copy = data.with_file_name("copy");
+        copy_folder(&data, &copy).unwrap();
+        fs::remove_dir_all(&data).unwrap();
+        fs::rename(&copy, &data).unwrap();
+        cluster.start(id).await;
+    }
+    let has_waited = async |id| {
+        let status = cluster.status(id).await;
+        (status.can_resume && status.raft_state == "asking")
+            .then_some(())
+            .ok_or(format!("{status:?}"))
+    };
+    for id in 1..=3 {
+        eventually(async || has_waited(id).await).await;
+    }
+    assert!(
+        cluster
+            .run_ok("resume", 1, &["--disk-not-restored"])
+            .await
+            .contains("resumed")
+    );
+    has_waited(2).await.unwrap();
+
+    cluster.start(4).await;
+    cluster.certified(2, cluster.evidence(2)).await;
+    cluster.stop(4).await;
+    cluster.stop(2).await;
+    cluster.start(2).await;
+    cluster.certified(2, cluster.evidence(3)).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_restarted_witness_remembers_what_was_cosigned_in_an_outage() {
     let mut cluster = Cluster::with_threshold(4);
     cluster.form().await;

@@ -57,8 +57,21 @@ async fn a_damaged_state_is_found_and_repaired_from_another_members_backup() {
     );
     cluster.run_ok("fsck", 2, &[]).await;
     let later = cluster.certified(1, cluster.evidence(2)).await;
+    // What an earlier release has set aside has no note, and what a disaster recovery has dropped has another hash.
+    let [damaged, earlier, dropped] =
+        [1, 2, 3].map(|n| cluster.data(2).join(format!("ledger.damaged-{n}")));
+    for folder in [&earlier, &dropped] {
+        fs::create_dir(folder).unwrap();
+        fs::write(folder.join("current"), "0").unwrap();
+    }
+    fs::write(dropped.join("SET-ASIDE"), format!("1 {}", "00".repeat(32))).unwrap();
+    assert!(damaged.exists());
     cluster.start(2).await;
     cluster.caught_up(2, later.height).await;
+    cluster
+        .wait_for_log(2, "deleted data that was set aside")
+        .await;
+    assert!(!damaged.exists() && earlier.exists() && dropped.exists());
     cluster.receipt_verifies(2, &first.entry_id).await;
     // The repaired node keeps its votes and its sign guard, and takes part again.
     cluster.kill(4);

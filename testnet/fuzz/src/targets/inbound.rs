@@ -73,6 +73,7 @@ impl Clock for FixedClock {
 async fn start() -> anyhow::Result<Core> {
     let ledger = Ledger::new(Setup::FOUR.members, None);
     let config = CoreConfig {
+        is_copy: false,
         raft_id: VICTIM,
         chain: ledger.chain.clone(),
         cosign_key: ledger.cosign_key(VICTIM),

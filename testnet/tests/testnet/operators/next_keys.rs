@@ -1,7 +1,6 @@
 //! Nodes that switch to their next keys, find their numbers and recover, without an edit of their settings.
 
 use std::fs;
-use std::process::Command;
 
 use cairn_testnet::{Operator, until};
 
@@ -35,11 +34,8 @@ fn install_next(rig: &Operator, n: u64) {
 
 /// Runs the command with which `check` says to finish the rotation.
 fn replace_old_keys(rig: &Operator, n: u64) {
-    let warning = rig.node(n, "check");
-    let (_, command) = warning.split_once("Run as root: ").expect(&warning);
-    let command = command.lines().next().unwrap();
-    let status = Command::new("sh").args(["-c", command]).status();
-    assert!(status.unwrap().success(), "{command}");
+    says(&rig.node(n, "check"), "cairn-node install --finish");
+    rig.node_ok(n, "install --finish");
     let checked = rig.node(n, "check");
     assert!(
         checked.contains("are consistent") && !checked.contains("next keys"),
@@ -133,6 +129,12 @@ fn three_of_three_rotate_their_keys_without_a_restart_and_one_recovers_alone() {
     install_next(&rig, 3);
     rig.start(3);
     rig.record();
+
+    // The genesis now has none of the keys in use, and a lost disk must not look like wrong keys.
+    replace_old_keys(&rig, 3);
+    rig.kill(3);
+    rig.wipe(3);
+    assert_eq!(rig.node_json(3, "doctor")["cause"], "data-lost");
 }
 
 mod extended {

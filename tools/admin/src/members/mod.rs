@@ -39,7 +39,7 @@ use cairn_proto::v1;
 
 use crate::{card, toml_file};
 use plan::Plan;
-pub use proposal::{Prepare, proposal};
+pub use proposal::{Prepare, expect_compared, proposal};
 
 /// A change that an institution wants to propose.
 #[derive(Debug, Clone, Default)]

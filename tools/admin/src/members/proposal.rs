@@ -8,17 +8,26 @@
 use std::path::Path;
 
 use bytes::Bytes;
+use cairn_client::cause::Intent;
 use cairn_client::failure::Failure;
-use cairn_client::session::Session;
+use cairn_client::session::{Session, ledger_client};
+use cairn_client::submit::reject_reason;
 use cairn_files::shell::quoted_path;
 use cairn_ledger::edition::PREPARED_MEMBERS;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::runtime::signers;
 use cairn_proto::v1::{self, EntryKind};
+use tonic::Code;
 
 use super::old_keys::history;
 use super::{Change, Edits, in_force, next, prepared};
 use crate::card;
+
+/// Removing a member before the others have all of its certificates.
+const LEAVE_CERTIFICATES: Intent = Intent {
+    key: "CERTIFICATES_NOT_COMPARED",
+    option: "leave-certificates",
+};
 
 /// Whether a change is only prepared, and takes effect when an office activates it.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -41,7 +50,7 @@ pub async fn proposal(
     prepare: Prepare,
 ) -> Result<(EntryKind, Bytes), Failure> {
     let current = in_force(session).await?;
-    expect_newcomers(&current, change, edits)?;
+    expect_newcomers(session, &current, change, edits)?;
     let (mut rotated, mut rekeys) = (current.clone(), Vec::new());
     for card in &edits.rotate {
         let rekey = rotate(session, &mut rotated, card).await?;
@@ -91,8 +100,54 @@ pub async fn proposal(
     }
 }
 
-/// Fails if a card that is to be added has the key of a member that stays.
+/// Fails if this change of members removes a node whose early certificates the others are still copying. A member
+/// that does not respond can always be removed.
+pub async fn expect_compared(
+    session: &Session,
+    kind: EntryKind,
+    body: &[u8],
+) -> Result<(), Failure> {
+    let change = canonical::decode::<v1::MembershipChange>(body).ok();
+    let Some(next) = change
+        .filter(|_| kind == EntryKind::MembershipChange)
+        .and_then(|change| change.next_members)
+    else {
+        return Ok(());
+    };
+    let mut leaving = in_force(session).await?.members;
+    leaving.retain(|member| {
+        !next
+            .members
+            .iter()
+            .any(|staying| staying.raft_id == member.raft_id)
+    });
+    if leaving.is_empty() {
+        return Ok(());
+    }
+    let ask = async |channel| match ledger_client(channel)
+        .get_leader_status(v1::GetLeaderStatusRequest {})
+        .await
+    {
+        Err(status) if status.code() == Code::Unimplemented => Ok(Vec::new()),
+        response => Ok(response?.into_inner().uncompared_members),
+    };
+    let uncompared = session
+        .ask_several("checking the exchange of certificates", ask)
+        .await?
+        .concat();
+    match leaving.iter().find(|member| uncompared.contains(&member.raft_id)) {
+        Some(member) => Err(LEAVE_CERTIFICATES.refusal(format!(
+            "no draft was written: the nodes are still comparing their certificates with member {}, {}, which may \
+             hold the only proof of an entry's earliest date. Try again later",
+            member.raft_id, member.institution
+        ))),
+        None => Ok(()),
+    }
+}
+
+/// Fails if a card that is to be added has the key of a member that stays, or of a former member.
 fn expect_newcomers(
+    session: &Session,
     current: &v1::MemberSet,
     change: &Change,
     edits: &Edits,
@@ -113,6 +168,21 @@ fn expect_newcomers(
                 member.raft_id,
                 member.institution
             )));
+        }
+        let is_same_node = |member: &v1::Member| member.cosign_key == newcomer.cosign_key;
+        if let Some(former) = history(session, current).find(is_same_node) {
+            let reason = reject_reason(v1::RejectReason::MembershipKeyTaken);
+            return Err(Failure::refused(
+                reason,
+                format!(
+                    "{} has the node keys that member {}, {}, has used before ({reason}). To return, an institution needs \
+                 new node keys and an empty data directory. It creates the new card with: cairn member rekey {} --out new",
+                    path.display(),
+                    former.raft_id,
+                    former.institution,
+                    quoted_path(path)
+                ),
+            ));
         }
     }
     Ok(())

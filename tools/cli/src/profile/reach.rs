@@ -140,6 +140,9 @@ const CONDITIONS: &[(&str, &str, Condition)] = &[
     ("member propose", "threshold", Never),
     // `pass verify`.
     ("proof verify", "now-ms", Never),
+    // `kv get` and others. Proofs of other kinds and of other authors would be refused.
+    ("proof verify", "author", Never),
+    ("proof verify", "name", Never),
 ];
 
 /// The commands that draft a decision of several offices. A profile gives them only `key`, `yes` and the global flags,
@@ -161,6 +164,7 @@ const DECISIONS: &[&str] = &[
 const INTENTS: &[&str] = &[
     "allow-absent",
     "allow-confusable",
+    "allow-guessable",
     "allow-revoked",
     "allow-unerasable",
     "any-result",
@@ -168,6 +172,8 @@ const INTENTS: &[&str] = &[
     "displace-appeals",
     "ease",
     "erase-in-use",
+    "leave-certificates",
+    "resend",
     "exceed-mandate",
     "fewer-units",
     "leave-newer",

@@ -79,6 +79,47 @@ fn authors_called(live: &Live, name: &str) -> Vec<Value> {
 }
 
 #[test]
+fn a_member_stays_while_its_certificates_are_copied_and_does_not_return_with_its_old_card() {
+    let live = Live::start();
+    let card = member_card(&live, "Court", &[]);
+    let court = cairn_admin::card::read(Path::new(&card)).unwrap().member;
+    live.node.change(|ledger| {
+        ledger.change_members(|next| {
+            next.members.push(court);
+            next.policy.as_mut().unwrap().threshold = 4;
+        })
+    });
+    live.node.hook(|_, _: v1::GetLeaderStatusRequest| {
+        Ok(v1::GetLeaderStatusResponse {
+            has_leader: Some(true),
+            uncompared_members: vec![5],
+        })
+    });
+    let early = refused(&live, &["member", "remove", "Court"], 1);
+    assert!(
+        early.contains("still comparing") && early.contains("--leave-certificates"),
+        "{early}"
+    );
+    office(
+        &live,
+        0,
+        &["member", "remove", "4", "--out", &live.path("other.draft")],
+    );
+
+    live.node.change(|ledger| {
+        ledger.change_members(|next| {
+            next.members.pop();
+            next.policy.as_mut().unwrap().threshold = 3;
+        })
+    });
+    let returned = refused(&live, &["member", "add", &card], 1);
+    assert!(
+        returned.contains("member 5, Court") && returned.contains("cairn member rekey"),
+        "{returned}"
+    );
+}
+
+#[test]
 fn a_new_member_is_prepared_with_a_safe_threshold() {
     let live = Live::start();
     let card = member_card(&live, "Court", &[]);

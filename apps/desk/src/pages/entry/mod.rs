@@ -17,7 +17,6 @@ use cairn_keys::Purpose;
 use cairn_ledger::apps::kv::recorded::is_register_write;
 use cairn_ledger::engine::kinds;
 use cairn_ledger::hash::Hash;
-use cairn_office::erasure;
 use cairn_office::lottery::general_form;
 use cairn_proto::schema::Field;
 use cairn_proto::v1::EntryKind;
@@ -202,7 +201,7 @@ pub async fn draft(
             .ok_or_else(|| keys::no_key(Purpose::Author))?;
         let visibility = visibility::read(&form, kind);
         general_form::refuse_hazards(&session, kind.kind, &body).await?;
-        erasure::refuse_in_use(&session, kind.kind, &body).await?;
+        cairn_client::erasure::refuse_in_use(&session, kind.kind, &body).await?;
         let proposal = Proposal {
             visibility,
             ..Proposal::new(kind.kind, body.clone(), author)

@@ -153,7 +153,9 @@ pub async fn explain(
         consequences.splice(0..0, review.warning.iter().map(told));
         consequences.extend(review.changes.iter().map(told));
     }
-    let gates = gate_needs::of_draft(entry).filter(|_| leaf.is_none());
+    let gates = gate_needs::on_ledger(session, entry)
+        .await
+        .filter(|_| leaf.is_none());
     let gates = gates.map(|needs| needs.in_language(msg.0).to_owned());
     explanation.consequences.extend(gates);
     if explanation.undo.is_empty() {

@@ -12,7 +12,7 @@ messages! {
     who_can_read() "谁能看到" "Who can read it";
     signatures_are_usable_until() "这份草稿上的签名，撤回之后也一样，可以使用到：" "The signatures on this draft remain usable, even if it is withdrawn, until";
     signature_will_be_usable_until() "如果还要其他单位签名，您的签名（撤回之后也一样）大约可以使用到：" "If other offices have to sign too, your signature remains usable, even after a withdrawal, until about";
-    withdrawal_leaves_signatures() "撤回只是通知其他单位不要再签，不能取消已有的签名。持有草稿的人仍然可以补齐签名并提交，直到：" "A withdrawal tells the others not to sign, but cancels no signature. Whoever has a copy can still complete and submit the draft until";
+    withdrawal_leaves_signatures() "草稿撤回后，服务器不再受理，但已有的签名不会因此失效。不诚实的成员单位仍可能使用这些签名，直到：" "Nodes refuse a withdrawn draft, but a withdrawal cancels no signature. A dishonest member could still use the signatures until";
 
     // Whether it can be undone.
     cannot_be_undone() "记入账本后不能撤销。" "Once it is recorded, it cannot be undone.";

@@ -26,6 +26,8 @@ pub struct PutOptions<'a> {
     pub idempotency_key: Option<&'a str>,
     /// Creates a name even if it looks like an existing name.
     pub allow_confusable: bool,
+    /// Creates a restricted name even if it contains an identity number, a mobile number or an email address.
+    pub allow_guessable: bool,
     /// Writes restricted values even if the ledger has no granters, and so can never erase them.
     pub allow_unerasable: bool,
 }
@@ -38,6 +40,7 @@ impl PutOptions<'_> {
             goal,
             idempotency_key: self.idempotency_key.map(str::to_owned),
             allow_confusable: self.allow_confusable,
+            allow_guessable: self.allow_guessable,
             allow_unerasable: self.allow_unerasable,
             may_skip_read: mode == Mode::Transaction,
         }
@@ -59,6 +62,7 @@ impl PutOptions<'_> {
 /// | `VERSION_CONFLICT` | `if_version` is not the latest version, or another writer takes the next version first |
 /// | `VALUE_RESTRICTED` | the value is public, the latest version is restricted, and there is no `if_version` |
 /// | `NAME_CONFUSABLE` | the name is new, and looks like an existing name. [`put_with`] can allow that |
+/// | `NAME_GUESSABLE` | the name is new and restricted, and contains personal data. [`put_with`] can allow that |
 /// | `APPROVAL_MISSING` | the author has an approver. Use [`draft_transaction`] to create a draft for the approver |
 /// | `LEDGER_CANNOT_ERASE` | the value is restricted, and the ledger has no granters. [`put_with`] can allow that |
 pub async fn put(session: &Session, put: &Put, key: &dyn Signer) -> Result<Written, Failure> {

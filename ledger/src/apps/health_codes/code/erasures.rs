@@ -23,6 +23,20 @@ pub struct Erasure {
     pub body_keys: Vec<Vec<u8>>,
 }
 
+/// The body of an entry that erases all bodies of a kind whose bodies can still be in use: latest values, undecided
+/// appeals, or the lists of orders in force.
+pub fn of_kind_in_use(kind: EntryKind, body: &[u8]) -> Option<v1::BodyErasure> {
+    let erasure = v1::BodyErasure::decode(body)
+        .ok()
+        .filter(|_| kind == EntryKind::BodyErasure)?;
+    let kinds = [
+        EntryKind::NamedValue,
+        EntryKind::Appeal,
+        EntryKind::StatusChunk,
+    ];
+    kinds.contains(&erasure.kind()).then_some(erasure)
+}
+
 /// The erasures in the blocks from `height` on, in order. This reads every envelope of these blocks.
 pub fn since(state: &dyn StateRead, height: u64) -> Result<Vec<Erasure>, StateError> {
     let mut found = Vec::new();

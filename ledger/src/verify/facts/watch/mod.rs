@@ -257,14 +257,17 @@ impl Follower {
 
     /// Verifies and adds the values of [`Step::OwnValues`].
     pub fn add_own_values(&mut self, values: &BTreeMap<Location, Bytes>) -> Result<(), WatchError> {
-        let round = self.round.as_mut();
-        let Some(entry) = round.and_then(|round| round.entries.front_mut()) else {
-            return Ok(());
-        };
-        for ((_, position), value) in values {
-            entry.add_value(*position, value)?;
+        let entries = self.round.iter_mut().flat_map(|round| &mut round.entries);
+        for (index, entry) in entries.enumerate() {
+            let leaf = entry.verified.leaf_index;
+            entry.has_own_values |= index == 0;
+            for ((_, position), value) in values.range((leaf, 0)..=(leaf, u32::MAX)) {
+                entry.add_value(*position, value)?;
+                entry.has_own_values = true;
+            }
         }
-        entry.has_own_values = true;
+        // These values may show an erasure that is newer than the proofs.
+        self.reader.forget_proven();
         Ok(())
     }
 
@@ -283,6 +286,7 @@ impl Follower {
                 let searched_to = round.searched_to;
                 let edition = round.checkpoint.header().rules_version;
                 let latest_as_of_ms = round.checkpoint.latest_as_of_ms();
+                self.reader.forget_proven();
                 self.advance(searched_to);
                 if searched_to < self.cursor.tree_size {
                     return Ok(Step::Search(self.searches(edition)));
@@ -299,7 +303,7 @@ impl Follower {
             match read {
                 Ok(event) => {
                     round.entries.pop_front();
-                    self.reader.forget_proven();
+                    self.reader.end_entry();
                     self.advance(leaf + 1);
                     if let Some(event) = event {
                         self.current_at_ms = None;
@@ -307,6 +311,18 @@ impl Follower {
                     }
                 }
                 Err(Stop::Needs(step)) => return Ok(*step),
+                Err(Stop::NeedsOwnValues) => {
+                    // One request also serves the following entries.
+                    let mut locations = Vec::new();
+                    for entry in &round.entries {
+                        let more = self.reader.own_values_of(entry);
+                        if !locations.is_empty() && locations.len() + more.len() > PAGE {
+                            break;
+                        }
+                        locations.extend(more);
+                    }
+                    return Ok(Step::OwnValues(locations));
+                }
                 Err(Stop::Failed(error)) => return Err(error),
                 Err(Stop::NeedsEarlierVersions) => {
                     self.position = self.cursor.restricted_from;

@@ -81,6 +81,8 @@ impl Fetched {
 pub(super) enum Stop {
     /// The caller has to fetch something.
     Needs(Box<Step>),
+    /// The caller has to fetch the entry's restricted values.
+    NeedsOwnValues,
     /// The entry is an erasure, and the restricted versions before the cursor are not known.
     NeedsEarlierVersions,
     Failed(WatchError),
@@ -154,7 +156,7 @@ pub(super) struct Reader {
     restricted: Vec<Restricted>,
     /// The proven author of each key. A key belongs to one author for ever.
     owners: BTreeMap<Bytes, Bytes>,
-    /// Other proven values of the map, for the present entry.
+    /// Other proven values of the map: the erased kinds, and what concerns the present entry.
     proven: BTreeMap<MapKey, Option<Bytes>>,
 }
 
@@ -201,6 +203,25 @@ impl Reader {
     /// Forgets what the map said about erasures, because that changes.
     pub fn forget_proven(&mut self) {
         self.proven.clear();
+    }
+
+    /// Forgets the proofs for single values. That of the erased kinds holds for the whole round.
+    pub fn end_entry(&mut self) {
+        self.proven.retain(|key, _| *key == kinds_key());
+    }
+
+    /// The restricted values that an entry of the author lacks, if the reader has to request them.
+    pub fn own_values_of(&self, entry: &Fetched) -> Vec<Location> {
+        let verified = &entry.verified;
+        if !self.reads_own || entry.has_own_values || !self.is_own_write(verified).unwrap_or(false)
+        {
+            return Vec::new();
+        }
+        let writes = entry.writes().unwrap_or_default();
+        let missing = writes.iter().filter(|write| write.content.is_none());
+        missing
+            .map(|write| (verified.leaf_index, write.position.unwrap_or(0).into()))
+            .collect()
     }
 
     /// The event of the next entry, if it concerns the register.
@@ -255,12 +276,8 @@ impl Reader {
         let writes = entry.writes()?;
         let approved_by = self.approval(entry)?;
         let missing = || writes.iter().filter(|write| write.content.is_none());
-        if self.reads_own && !entry.has_own_values && missing().next().is_some() {
-            let location = |write: &RecordedWrite| -> Location {
-                (verified.leaf_index, write.position.unwrap_or(0).into())
-            };
-            let locations = missing().map(location).collect();
-            return Err(Stop::Needs(Step::OwnValues(locations).into()));
+        if !self.own_values_of(entry).is_empty() {
+            return Err(Stop::NeedsOwnValues);
         }
         // A proof for each withheld value would be slow. If a node denies an erasure, the erasure's own event follows.
         let may_be_erased =
@@ -268,12 +285,13 @@ impl Reader {
         let asked = missing().filter(|write| may_be_erased(write));
         let asked = Vec::from_iter(asked.map(|write| Restricted::new(verified, write)));
         if !asked.is_empty() {
-            self.require(
-                asked
-                    .iter()
-                    .map(Restricted::erasure_key)
-                    .chain([kinds_key()]),
-            )?;
+            // One proof covers all values that were erased by kind.
+            self.require([kinds_key()])?;
+            let of_kind = self.erased_kind();
+            let uncovered = asked
+                .iter()
+                .filter(|version| !of_kind.is_some_and(|kind| covers(&kind, version)));
+            self.require(uncovered.map(Restricted::erasure_key))?;
         }
 
         let mut versions = Vec::new();

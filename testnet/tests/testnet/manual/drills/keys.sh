@@ -13,13 +13,13 @@ record
 
 section operate/keys.md#replace-a-nodes-keys
 step rekey
-step install
+step "install new-node"
+says "has not switched" cairn-node install --finish
 decided 2 3
 eventually says "has switched" cairn-node doctor
 section operate/keys.md#replace-a-nodes-keys
-step "mv -f"
+says "which the node uses" step "install --finish"
 healthy 1 2 3 4
-mv new-node/member.card .
 
 section operate/keys.md#replace-a-seed-key
 step rekey

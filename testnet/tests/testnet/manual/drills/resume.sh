@@ -12,6 +12,6 @@ at 3; systemctl stop cairn-node
 at 2; record
 systemctl restart cairn-node
 eventually says --disk-not-restored cairn-node status
-section operate/troubleshooting.md#a-restarted-node-waits-for-the-third-member
+section operate/troubleshooting.md#a-restarted-node-waits-for-a-member
 step resume
 record

@@ -12,7 +12,6 @@ use cairn_proto::v1::EntryKind;
 use clap::Args;
 use serde::Serialize;
 
-use super::issue::is_same_file;
 use super::people::{Found, Issued};
 use super::values::{BodyVisibility, parse_text, visibility};
 use crate::exit::Failure;
@@ -55,13 +54,6 @@ pub struct Renew {
 /// Renews codes.
 pub async fn run(global: &Global, args: Renew) -> Result<(), Failure> {
     let started = Instant::now();
-    if let Some(out) = &args.not_renewed
-        && (is_same_file(out, &args.from) || !renew::may_hold_held_back(out))
-    {
-        let out = out.display();
-        let message = format!("--not-renewed would overwrite {out}; choose another file");
-        return Err(Failure::usage(message));
-    }
     let authority = key_file::author(&args.key)?;
     let (mut problems, list) = (Problems::default(), (&*args.from, &args.workbook));
     let Found {

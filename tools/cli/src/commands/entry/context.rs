@@ -12,6 +12,7 @@ use cairn_admin::members::{granter_review, old_keys, review};
 use cairn_admin::register_review::{self, Write};
 use cairn_audit::lottery::state::Proven;
 use cairn_client::authors::AuthorNames;
+use cairn_client::inbox::Credential;
 use cairn_client::language::Bilingual;
 use cairn_client::session::{self, Session, read_genesis};
 use cairn_client::submit::entry_id;
@@ -19,8 +20,9 @@ use cairn_client::{drafts, system};
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_office::code::order::effect;
-use cairn_office::erasure;
+use cairn_office::gate::gate_needs;
 use cairn_office::lottery::{open, told};
+use cairn_office::{draft_changes, erasure};
 use cairn_proto::v1::{self, EntryKind};
 
 use crate::exit::Failure;
@@ -52,10 +54,14 @@ pub struct Context {
     pub old_keys: OldKeys,
     /// Who gains and loses the right to grant, and whether enough granters remain.
     pub granters: Granters,
+    /// What gates need afterwards.
+    pub gates: Option<Bilingual>,
     /// What people do before they sign it, and after it is recorded.
     pub steps: Steps,
     /// What it drops, if it is a disaster recovery in a file.
     pub restart: Option<Review>,
+    /// Why the draft must not be signed, if it is outdated.
+    pub outdated: Option<Failure>,
     /// Whether a node that was asked for the context has not answered.
     pub is_node_silent: bool,
 }
@@ -81,9 +87,11 @@ impl Context {
         Ok(Context {
             steps: Steps::of_draft(session, entry, &names).await?,
             erases,
+            gates: gate_needs::on_ledger(session, entry).await,
             writes: register_review::with_replaced(session, entry).await?,
             review,
             restart: None,
+            outdated: None,
             is_node_silent: false,
             old_keys: OldKeys::of(old_keys::of_draft(session, entry).await?),
             granters: Granters::of(granter_review::of_draft(session, entry).await?),
@@ -91,6 +99,43 @@ impl Context {
             unnamed: "not a registered author",
             warnings,
         })
+    }
+
+    /// Adds what has happened since the draft was written, and returns the warnings about that. With a `reader`, this
+    /// includes the messages in the reader's inbox.
+    pub async fn add_changes(
+        &mut self,
+        session: &Session,
+        reader: Option<&Credential>,
+        entry: &v1::SignedEntry,
+    ) -> Vec<String> {
+        let changes = draft_changes::since(session, reader, entry).await;
+        self.warnings.extend(changes.warnings.iter().cloned());
+        self.outdated = changes.refusal;
+        changes.warnings
+    }
+
+    /// Fails if the draft is outdated.
+    pub fn expect_current(&mut self) -> Result<(), Failure> {
+        match self.outdated.take() {
+            Some(failure) => Err(failure.during("not signed")),
+            None => Ok(()),
+        }
+    }
+
+    /// A session for a draft in a file, if the user has specified a node and that node responds. Nodes do not check
+    /// a disaster recovery.
+    pub async fn session(&self, global: &Global) -> Option<Session> {
+        if !names_node(global) || self.is_node_silent || self.restart.is_some() {
+            return None;
+        }
+        let connected = connect_briefly(global).await;
+        let note = |failure: &Failure| {
+            output::note(format_args!(
+                "note: it is unknown whether the draft is outdated: {failure}"
+            ));
+        };
+        connected.inspect_err(note).ok()
     }
 
     /// Adds the restricted values that the draft replaces, if nodes show them to `key`.
@@ -144,6 +189,7 @@ impl Context {
         let mut offline = Context {
             erases: erasure.iter().flat_map(erasure::stated).collect(),
             writes: register_review::of_draft(entry)?,
+            gates: gate_needs::of_draft(entry),
             steps: Steps::of_new_key(entry, &names),
             names,
             unnamed: "name unknown here; before you sign, look it up with: cairn entry check",
@@ -156,6 +202,7 @@ impl Context {
                 false => Granters::default(),
             },
             restart: None,
+            outdated: None,
             is_node_silent: false,
             review: review::is_about_members(entry).then(|| {
                 ReviewView::unknown("no node was queried; before you sign, run cairn member diff")
@@ -210,10 +257,12 @@ impl Context {
     }
 }
 
-/// Connects for a command that also works without a node, and so does not wait long for one.
+/// Connects for a command that also works without a node, and so waits long for one only if told to.
 pub(super) async fn connect_briefly(global: &Global) -> Result<Session, Failure> {
     let mut settings = global.settings()?;
-    settings.timeout = settings.timeout.min(PATIENCE);
+    if !global.is_typed("timeout") {
+        settings.timeout = settings.timeout.min(PATIENCE);
+    }
     session::connect(&settings).await
 }
 
@@ -253,7 +302,7 @@ fn for_approver(entry: &v1::SignedEntry) -> Vec<String> {
         .collect()
 }
 
-pub(super) fn names_node(global: &Global) -> bool {
+fn names_node(global: &Global) -> bool {
     (global.genesis.is_some() || global.chain_id.is_some()) && global.has_nodes
 }
 

@@ -21,6 +21,7 @@ use crate::drafts::Proposal;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::period::DAYS;
+use crate::progress;
 
 /// `cairn entry erase`
 #[derive(Debug, Args)]
@@ -48,7 +49,7 @@ pub struct Erase {
     /// such as 2026-06-01 for the start of that day in this machine's time zone
     #[arg(long, value_name = "TIME", value_parser = parse_moment, conflicts_with_all = ["name", "entry"])]
     before: Option<Moment>,
-    /// Erase versions of this name in a register
+    /// Erase versions of this name in a register, and their copies in rejected entries
     #[arg(long, value_name = "NAME", requires_all = ["author", "version"], conflicts_with_all = ["kind", "entry"])]
     name: Option<String>,
     /// With --name, the name or id of the author who owns the register
@@ -129,6 +130,10 @@ impl Erase {
                 namesakes::with_register(session, author, global.nodes.len() > 1, &()).await?
             }
         };
-        erasure::of_versions(session, &author, name, &self.version, legal_basis).await
+        let bar = progress::bar(global, 0, "blocks");
+        let erasure =
+            erasure::of_versions(session, &author, name, &self.version, legal_basis, &bar).await;
+        bar.finish();
+        erasure
     }
 }

@@ -1,7 +1,7 @@
 //! The flag `--erase-in-use`, which `cairn entry erase` and `cairn entry draft` share.
 
+use cairn_client::erasure;
 use cairn_client::session::Session;
-use cairn_office::erasure;
 use cairn_proto::v1::EntryKind;
 use clap::Args;
 

@@ -222,6 +222,14 @@ pub async fn get(
             Some(position) => value_at(&signed, values.as_ref(), position)?,
             None => &signed.body,
         };
+        let written_kind = position.map_or(envelope.kind(), |_| v1::EntryKind::NamedValue);
+        let is_body = |old: &Vec<u8>| {
+            old == content
+                || cairn_client::sign::check_format(written_kind, &old.clone().into()).is_ok()
+        };
+        if result_file::replaced_content(path)?.is_some_and(|old| !is_body(&old)) {
+            cairn_client::result_kind::expect_replaceable(path, &[])?;
+        }
         result_file::write(
             path,
             content,

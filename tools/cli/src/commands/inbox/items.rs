@@ -3,13 +3,14 @@
 use std::collections::BTreeSet;
 
 use cairn_admin::draft_state::{DraftState, Reader};
+use cairn_admin::register_review;
 use cairn_client::inbox::{self, Content, Credential, Received};
 use cairn_client::session::Session;
 use cairn_client::submit::{entry_id, rejection_label};
 use cairn_client::{authors, drafts, form};
 use cairn_ledger::hash::Hash;
 use cairn_office::inbox::{SharedDraft, drafts_in};
-use cairn_proto::v1;
+use cairn_proto::v1::{self, RejectReason};
 use serde::Serialize;
 
 use crate::exit::Failure;
@@ -102,6 +103,9 @@ pub struct ItemView {
     state: &'static str,
     /// The missing approvals, the reason of a rejection, or the lottery of tags.
     detail: String,
+    /// The first names that the draft writes to a register.
+    #[serde(skip)]
+    names: Option<String>,
     /// To compare a draft by telephone.
     digits: Option<String>,
     refusals: Vec<Refusal>,
@@ -141,6 +145,7 @@ impl ItemView {
                     count(tags.inner_tags.len() as u64 / 32),
                     hex::encode(&tags.lottery_id)
                 ),
+                names: None,
                 digits: None,
                 refusals: Vec::new(),
             },
@@ -149,8 +154,10 @@ impl ItemView {
                 let author = authors::of_key(session, &envelope.author).await?;
                 let (state, detail) = state(session, reader, draft).await?;
                 let refusal = |(by, reason): (String, String)| Refusal { by, reason };
+                let writes = register_review::of_draft(&draft.entry).unwrap_or_default();
                 ItemView {
                     id,
+                    names: (!writes.is_empty()).then(|| register_review::names(&writes)),
                     kind: form::kind_word(envelope.kind()),
                     from: author.map(|author| author.author.name).unwrap_or_default(),
                     sent: timestamp(draft.sent_ms),
@@ -167,7 +174,10 @@ impl ItemView {
     pub fn row(&self) -> Vec<String> {
         let refusals = self.refusals.iter();
         let refusals = refusals.map(|it| format!("refused by {}: {}", it.by, it.reason));
-        let details = refusals.chain(Some(self.detail.clone()).filter(|it| !it.is_empty()));
+        let names = self.names.iter().map(|names| format!("writes {names}"));
+        let details = names
+            .chain(refusals)
+            .chain(Some(self.detail.clone()).filter(|it| !it.is_empty()));
         vec![
             self.id[..LISTED_ID].to_owned(),
             self.kind.clone(),
@@ -195,6 +205,8 @@ async fn state(
             "expired",
             "its author can run: cairn inbox renew".to_owned(),
         ),
+        DraftState::Outdated(failure) => ("outdated", failure.to_string()),
+        DraftState::Blocked(RejectReason::VersionConflict, names) => ("blocked", names),
         DraftState::Invalid(failure) => ("blocked", failure.to_string()),
         DraftState::Blocked(reason, detail) => ("blocked", rejection_label(reason, &detail)),
         DraftState::Complete => ("complete", "record it with: cairn inbox sign".to_owned()),

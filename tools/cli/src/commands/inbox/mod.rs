@@ -86,7 +86,7 @@ refuses any other kind of file, such as a list of people.")]
         #[arg(long, value_name = "TEXT", value_parser = clap::builder::NonEmptyStringValueParser::new())]
         reason: String,
     },
-    /// Ask the other signers not to sign your draft. Your signature stays valid until the draft expires
+    /// Withdraw your draft. Nodes then refuse to record the draft, also from a file
     #[command(
         after_help = "Example:\n  cairn inbox withdraw 7be104c2 --key office.key --genesis genesis.bin"
     )]
@@ -157,13 +157,8 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
         Command::List(key) => list(global, &Mailbox::open(global, &key).await?).await,
         Command::Show(item) => {
             let (mailbox, draft) = Mailbox::draft(global, &item).await?;
-            for (name, reason) in &draft.refusals {
-                output::note(format_args!("note: {name} has refused it: {reason}"));
-            }
-            if draft.is_withdrawn {
-                output::note("note: its author has withdrawn it");
-            }
-            entry::show_draft(global, &mailbox.session, &draft.entry, Some(&*mailbox.key)).await
+            let reader = Some((&*mailbox.key, &mailbox.credential));
+            entry::show_draft(global, &mailbox.session, &draft.entry, reader).await
         }
         Command::Get { item, out } => get(global, &item, out).await,
         Command::Sign { item, yes } => sign(global, &item, yes).await,
@@ -185,8 +180,7 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
         }
         Command::Withdraw(item) => {
             let (mailbox, draft) = Mailbox::draft(global, &item).await?;
-            let content = inbox::about_draft(&draft.entry, DraftAction::Withdraw, "");
-            mailbox.send(global, content).await
+            withdraw(global, &mailbox, &draft.entry).await
         }
         Command::Renew(item) => renew(global, &item).await,
     }
@@ -246,8 +240,7 @@ impl Mailbox {
             ];
             lines.extend(view.signatures_usable_until.iter().map(|until| {
                 let text = format!(
-                    "the others are asked not to sign, but anybody with a copy of the draft can use its \
-                     signatures until {until}"
+                    "nodes refuse the draft now; a dishonest member could still use its signatures until {until}"
                 );
                 line("withdrawn", text)
             }));
@@ -315,12 +308,9 @@ async fn sign(global: &Global, item: &Chosen, yes: bool) -> Result<(), Failure> 
         return Err(Failure::usage(message.to_owned()));
     }
     let (mailbox, draft) = Mailbox::draft(global, item).await?;
-    if draft.is_withdrawn {
-        let message = "not signed: its author has withdrawn this draft";
-        return Err(Failure::failed(message.to_owned()));
-    }
     let (session, id) = (&mailbox.session, entry_id(&draft.entry));
-    let steps = entry::confirm_draft(global, session, &draft.entry, &*mailbox.key, yes).await?;
+    let signer = (&*mailbox.key, &mailbox.credential);
+    let steps = entry::confirm_draft(global, session, &draft.entry, signer, yes).await?;
     let signed = office::sign(session, &mailbox.credential, draft.entry, &*mailbox.key).await?;
     let outcome = Outcome::of(&id, signed);
     let view = SignedView {
@@ -339,6 +329,30 @@ async fn sign(global: &Global, item: &Chosen, yes: bool) -> Result<(), Failure> 
         lines
     });
     Ok(())
+}
+
+async fn withdraw(
+    global: &Global,
+    mailbox: &Mailbox,
+    entry: &v1::SignedEntry,
+) -> Result<(), Failure> {
+    let session = &mailbox.session;
+    let content = inbox::about_draft(entry, DraftAction::Withdraw, "");
+    let own = cairn_client::authors::of_key(session, mailbox.credential.author_key()).await?;
+    if own.is_some_and(|own| office::ends_key_of(entry, &own.id)) {
+        inbox::send(session, &mailbox.credential, content).await?;
+        return Err(Failure::failed(
+            "the draft can still be recorded, because it replaces or revokes the key with which you withdraw it, and \
+             a thief could do the same. The other offices now see a warning, so ask them not to sign",
+        ));
+    }
+    let id = entry_id(entry);
+    if session.entry_status(&id).await?.state() != v1::EntryState::Unknown {
+        return Err(Failure::failed(format!(
+            "the draft was submitted already, and cannot be withdrawn; see: cairn entry status {id}"
+        )));
+    }
+    mailbox.send(global, content).await
 }
 
 async fn renew(global: &Global, item: &Chosen) -> Result<(), Failure> {

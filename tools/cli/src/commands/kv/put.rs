@@ -9,12 +9,13 @@ use cairn_client::file::FileKind;
 use cairn_client::file::text_file::Flaw;
 use cairn_client::kv::{self, Call, CallOptions, Goal, ListOptions, Mode, Put, Report, Row, Write};
 use cairn_client::session::{self, Session};
+use cairn_client::submit::entry_id;
 use cairn_client::{authors, inbox, key_file};
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_lists::{scanner, table};
 use cairn_office::code::codes_file;
-use cairn_office::inbox::share_once;
+use cairn_office::kv::approval::Delivery;
 use cairn_office::kv::{Headings, JOIN_COLUMNS, List, Previous};
 use cairn_office::lottery::files::receipt_file::ReceiptFile;
 use cairn_office::lottery::files::receipts;
@@ -105,9 +106,16 @@ pub struct Args {
     /// space
     #[arg(long)]
     allow_confusable: bool,
+    /// Create a restricted name even if it contains an identity number, a mobile number or an email address.
+    /// Anybody can test a guess of a name, even after an erasure
+    #[arg(long)]
+    allow_guessable: bool,
     /// Write restricted values even if the ledger has no granters and therefore can never erase the values
     #[arg(long)]
     allow_unerasable: bool,
+    /// Send values to your approver again, although the approver has refused them
+    #[arg(long)]
+    resend: bool,
     /// Comma-separated line numbers to skip, such as titles and totals
     #[arg(
         long,
@@ -217,10 +225,46 @@ impl Args {
             None
         };
         Ok(Run {
-            sent: send_drafts(session, &report, key).await?,
+            sent: self.send_drafts(&call, writes, &report).await?,
             report,
             over_quota,
         })
+    }
+
+    /// Sends the transactions for the planned rows to the author's approver, if the author has one. A dry run only
+    /// checks that they could be sent.
+    async fn send_drafts(
+        &self,
+        call: &Call<'_>,
+        writes: &[Write],
+        report: &Report,
+    ) -> Result<Option<Sent>, Failure> {
+        let Some(approver) = report.approver.filter(|_| !report.is_stopped) else {
+            return Ok(None);
+        };
+        let session = call.session;
+        let credential = inbox::sign_in(session, call.key)?;
+        if self.dry_run {
+            let options = CallOptions {
+                goal: Goal::Draft,
+                ..self.options()
+            };
+            let drafted = call.run(writes, options).await?;
+            let delivery =
+                Delivery::plan(session, &credential, writes, &drafted, self.resend).await?;
+            note_withdrawals(&delivery, "would be");
+            return Ok(None);
+        }
+        let delivery = Delivery::plan(session, &credential, writes, report, self.resend).await?;
+        delivery.send(session, &credential).await?;
+        note_withdrawals(&delivery, "is");
+        if delivery.waiting.is_empty() {
+            return Ok(None);
+        }
+        Ok(Some(Sent {
+            approver_name: authors::name(session, &approver.0).await?,
+            drafts: delivery.waiting,
+        }))
     }
 
     fn options(&self) -> CallOptions {
@@ -241,6 +285,7 @@ impl Args {
             goal,
             idempotency_key: self.idempotency_key.clone(),
             allow_confusable: self.allow_confusable,
+            allow_guessable: self.allow_guessable,
             allow_unerasable: self.allow_unerasable,
             may_skip_read: false,
         }
@@ -302,21 +347,12 @@ impl Args {
     }
 }
 
-/// Sends the transactions for the planned rows to the author's approver. `None`: no row needs a change.
-async fn send_drafts(
-    session: &Session,
-    report: &Report,
-    key: &dyn Signer,
-) -> Result<Option<Sent>, Failure> {
-    let Some(approver) = report.approver.filter(|_| !report.drafts.is_empty()) else {
-        return Ok(None);
-    };
-    let approver_name = authors::name(session, &approver.0).await?;
-    let credential = inbox::sign_in(session, key)?;
-    Ok(Some(Sent {
-        approver_name,
-        drafts: share_once(session, &credential, &report.drafts).await?,
-    }))
+fn note_withdrawals(delivery: &Delivery, verb: &str) {
+    for id in delivery.replaced.iter().map(entry_id) {
+        output::note(format_args!(
+            "note: your earlier draft {id} for the same names {verb} withdrawn"
+        ));
+    }
 }
 
 /// The content of a file, unless that is a key, or has applicants' receipts or issued health codes. The operators of

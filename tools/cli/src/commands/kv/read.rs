@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use cairn_client::kv::{self, Proven, ReadOptions, VerifiedName, Version};
+use cairn_client::result_kind::expect_replaceable;
 use cairn_client::session::{self, Session};
 use cairn_client::system;
 use cairn_ledger::entry::Signer;
@@ -72,7 +73,30 @@ impl Get {
             output::bytes(bytes);
             return Ok(());
         }
+        self.expect_earlier_version(global, path, bytes).await?;
         result_file::write(path, bytes, !latest.is_public)
+    }
+
+    /// Fails if the file has content that this name never had. A value can be any bytes, so only the ledger can tell.
+    async fn expect_earlier_version(
+        &self,
+        global: &Global,
+        path: &Path,
+        latest: &[u8],
+    ) -> Result<(), Failure> {
+        let Some(old) = result_file::replaced_content(path)?.filter(|old| old != latest) else {
+            return Ok(());
+        };
+        let (_, history) = self.name.prove(global, true).await?;
+        let mut values = history
+            .name
+            .versions
+            .iter()
+            .filter_map(|version| version.content.value());
+        if values.any(|value| *value == old) {
+            return Ok(());
+        }
+        expect_replaceable(path, &[])
     }
 }
 

@@ -109,6 +109,9 @@ pub struct Remove {
     member: String,
     #[command(flatten)]
     threshold: Threshold,
+    /// Remove a member although the other nodes have not yet copied its early certificates
+    #[arg(long)]
+    leave_certificates: bool,
     #[command(flatten)]
     decision: Decision,
 }
@@ -165,6 +168,9 @@ pub struct Propose {
     /// Count new members towards the quorum immediately, even though their nodes are not running yet
     #[arg(long, conflicts_with = "prepare")]
     no_prepare: bool,
+    /// Remove a member although the other nodes have not yet copied its early certificates
+    #[arg(long)]
+    leave_certificates: bool,
     #[command(flatten)]
     draft: Proposal,
 }
@@ -182,11 +188,14 @@ struct Request {
     change: Change,
     edits: Edits,
     prepare: Prepare,
+    leave_certificates: bool,
 }
 
 pub async fn add(global: &Global, session: &Session, args: Add) -> Result<(), Failure> {
     let mut request = Request::default();
     request.change.cards.push(args.card);
+    // A newcomer copies the certificates while the change is prepared.
+    request.leave_certificates = true;
     request.edits.threshold = args.threshold.threshold;
     if let Some(member) = &args.replace {
         request.edits.remove.push(number(session, member).await?);
@@ -195,7 +204,10 @@ pub async fn add(global: &Global, session: &Session, args: Add) -> Result<(), Fa
 }
 
 pub async fn remove(global: &Global, session: &Session, args: Remove) -> Result<(), Failure> {
-    let mut request = Request::default();
+    let mut request = Request {
+        leave_certificates: args.leave_certificates,
+        ..Request::default()
+    };
     request.edits.remove = vec![number(session, &args.member).await?];
     request.edits.threshold = args.threshold.threshold;
     draft(global, session, &request, &args.decision).await
@@ -215,6 +227,7 @@ pub async fn rotate(global: &Global, session: &Session, args: Rotate) -> Result<
 
 pub async fn propose(global: &Global, session: &Session, args: Propose) -> Result<(), Failure> {
     let request = Request {
+        leave_certificates: args.leave_certificates,
         change: Change {
             plan: args.plan,
             cards: args.card,
@@ -248,8 +261,12 @@ async fn draft(
         change,
         edits,
         prepare,
+        leave_certificates,
     } = request;
     let (kind, body) = members::proposal(session, change, edits, *prepare).await?;
+    if !leave_certificates {
+        members::expect_compared(session, kind, &body).await?;
+    }
     let unregistered = unregistered_authors(session, &change.cards).await?;
     entry::decide(global, session, kind, body, decision).await?;
     unregistered.iter().for_each(output::note);

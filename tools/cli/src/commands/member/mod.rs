@@ -111,8 +111,13 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
         Command::Propose(args) => change::propose(global, &session().await?, *args).await,
         Command::Activate { key } => {
             let key = key_file::author(&key)?;
-            let ended = prepared::activate(&session().await?, &key).await?;
-            let gates = Gates::of(Some(gate_needs::of_members()));
+            let session = session().await?;
+            let ended = prepared::activate(&session, &key).await?;
+            let gates = Gates::of(
+                gate_needs::may_exist(&session)
+                    .await
+                    .then(gate_needs::of_members),
+            );
             let steps = Steps::of_activation(&ended.before, &ended.next);
             print_ended(global, &ended, "made", gates, steps);
             Ok(())

@@ -193,6 +193,11 @@ fn print(global: &Global, member: Card, out: &Path, more: More, next: &str) {
 }
 
 pub async fn init(global: &Global, init: Init) -> Result<(), Failure> {
+    if !init.newcomer && (global.is_typed("chain-id") || global.is_typed("genesis")) {
+        return Err(Failure::usage(
+            "a founder has no ledger yet; to join the ledger that you have specified, add --newcomer",
+        ));
+    }
     let mut more = More::default();
     let (ledger, next) = if init.newcomer {
         let chain = match (&global.genesis, &global.chain_id) {

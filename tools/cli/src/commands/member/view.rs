@@ -52,7 +52,7 @@ pub(super) async fn print_change(
         not_after: timestamp(drafts::envelope(entry)?.not_after_ms),
         next: MembersView::of(&members::proposed(entry, in_force)?),
         losses: Losses::of(losses::of_draft(entry)),
-        gates: Gates::of(gate_needs::of_draft(entry)),
+        gates: Gates::of(gate_needs::on_ledger(session, entry).await),
         review: ReviewView::of(&review::review(session, entry).await?),
         old_keys: OldKeys::of(old_keys::of_draft(session, entry).await?),
         granters: Granters::of(granter_review::of_draft(session, entry).await?),

@@ -8,6 +8,7 @@ use std::path::Path;
 
 use bytes::Bytes;
 use cairn_audit::lottery::beacon::Beacon;
+use cairn_client::age::Age;
 use cairn_client::authors::AuthorNames;
 use cairn_client::evidence::document_hash;
 use cairn_client::json::proof;
@@ -33,6 +34,7 @@ use cairn_proto::v1;
 use serde_json::{Value, json};
 
 use super::applicant as sentences;
+use super::expected::Expected;
 use crate::certificate::{Certificate, list, role_label};
 use crate::commands::entry::EntryView;
 use crate::commands::status_label::{effective_label, label};
@@ -49,6 +51,8 @@ const HOW_TO_OPEN: &str = "to open the row, add --receipts CSV, or --salt HEX --
 pub struct Explanation {
     /// What a reader must know before anything else.
     warning: Option<String>,
+    /// When the proven state was the latest. `None`: the proof is about a past event.
+    pub as_of_ms: Option<u64>,
     /// The ledger's name and chain id.
     ledger: String,
     proven: Vec<String>,
@@ -75,6 +79,7 @@ impl Explanation {
         };
         Explanation {
             warning: None,
+            as_of_ms: Some(checkpoint.latest_as_of_ms()),
             ledger: format!("{} ({})", chain.genesis.name, chain.id),
             proven,
             not_proven: not_shown.iter().map(sentence).collect(),
@@ -120,8 +125,18 @@ impl Explanation {
     /// The explanation, as lines of a table.
     pub fn table(&self) -> Vec<(String, String)> {
         let mut lines = Vec::from_iter(self.warning.iter().map(|text| line("warning", text)));
+        let validity = match self.as_of_ms {
+            Some(as_of_ms) => format!("valid {}", Age::now(as_of_ms)),
+            None => "valid".to_owned(),
+        };
+        // The age of a state comes first. A receipt has no age, so its warning does.
+        let position = if self.as_of_ms.is_some() {
+            0
+        } else {
+            lines.len()
+        };
+        lines.insert(position, line("proof", validity));
         lines.extend([
-            line("proof", "valid"),
             line("ledger", &self.ledger),
             line("it proves", list(&self.proven)),
         ]);
@@ -174,6 +189,7 @@ pub fn entry(chain: &Chain, receipt: &v1::Receipt, body: &Bytes) -> Result<Expla
     let facts = proof::entry(&verified, body);
     Ok(Explanation {
         warning: versions::receipt_warning(&verified),
+        as_of_ms: None,
         entry: Some(EntryView::of(
             &AuthorNames::of(chain, &[])?,
             &verified,
@@ -266,8 +282,9 @@ pub fn code_history(
 }
 
 /// Explains the proof of the values under a name.
-pub fn kv(chain: &Chain, given: &v1::KvProof) -> Result<Explanation, Failure> {
+pub fn kv(chain: &Chain, given: &v1::KvProof, expected: &Expected) -> Result<Explanation, Failure> {
     let name = verify::kv(chain, given).map_err(rejected)?;
+    expected.check_name(Some(&name))?;
     let as_of = timestamp(name.checkpoint.latest_as_of_ms());
     let said = name.latest().map_or_else(
         || versions::absence(&name),
@@ -294,7 +311,7 @@ pub fn kv(chain: &Chain, given: &v1::KvProof) -> Result<Explanation, Failure> {
     let not_shown = not_shown::of_name(&name);
     let facts = proof::name(&name);
     Ok(Explanation {
-        warning: Some(versions::file_warning(&name)),
+        warning: Some(versions::file_warning()),
         ..Explanation::new(chain, &name.checkpoint, proven, &not_shown, facts)
     })
 }

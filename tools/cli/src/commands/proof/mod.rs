@@ -4,11 +4,13 @@
 //! needs only the chain id.
 //!
 //! `explain` describes what a proof shows. `applicant` does that for lotteries, and `checkpoints`
-//! for consistency proofs. `answers` completes responses that were saved with grpcurl or curl.
+//! for consistency proofs. `answers` completes responses that were saved with grpcurl or curl. `expected`
+//! compares a valid proof with what the user has asked for.
 
 mod answers;
 mod applicant;
 mod checkpoints;
+mod expected;
 mod explain;
 
 use std::path::{Path, PathBuf};
@@ -18,6 +20,7 @@ use cairn_audit::lottery::record;
 use cairn_audit::missing::Missing;
 use cairn_client::health_code;
 use cairn_client::ids::{EntryKey, parse_hash};
+use cairn_client::json::acts::Acts;
 use cairn_client::json::saved::{self, Saved};
 use cairn_client::session::{self, Session, rejected};
 use cairn_client::{entries, history, json, proofs, system};
@@ -38,6 +41,7 @@ use crate::global::{Global, pinned_chain_id};
 use crate::held;
 use crate::output::{self, count, line};
 use checkpoints::Shown;
+use expected::Expected;
 use explain::{Explanation, Opening};
 
 /// The kind of a proof that is verified with an earlier checkpoint.
@@ -58,9 +62,13 @@ The file can also be an API response that you saved with grpcurl or curl. If the
 include the genesis, append the response of GetGenesis to the file, or pass --genesis or --node. The
 command exits with 2 if the file does not contain a complete proof.
 
+A proof of a state is valid at any age, and the first line shows that age. To accept only a recent
+proof, pass --max-age on the command line.
+
 Examples:
   cairn proof verify entry.proof --chain-id 5c0f…e1
   cairn proof verify entry.proof --chain-id 5c0f…e1 --steps
+  cairn proof verify licence.proof --name licence/17 --author 3b6a…29 --max-age 3600 --chain-id 5c0f…e1
   cairn proof verify film.proof --file film.mp4 --chain-id 5c0f…e1
   cairn proof verify mine.proof --receipts receipts.csv --chain-id 5c0f…e1
   cairn proof verify tuesday.proof --held monday.bin --chain-id 5c0f…e1
@@ -180,6 +188,8 @@ pub struct Verify {
     /// health code: the time of the proof)
     #[arg(long, value_name = "MS")]
     now_ms: Option<u64>,
+    #[command(flatten)]
+    expected: Expected,
 }
 
 fn parse_hex(text: &str) -> Result<Bytes, String> {
@@ -353,6 +363,10 @@ impl Verify {
             .await
             .map_err(in_file)?;
         let (mut facts, mut lines) = self.explain_saved(global, &chain, &saved)?;
+        if let Some(acts) = Acts::of(&saved.file, saved.acts.as_ref()) {
+            lines.splice(1..1, answers::act_lines(&acts));
+            facts[json::acts::KEY] = serde_json::json!(acts);
+        }
         let unproven = json::proof::unproven_fields(&chain, &saved);
         let mut unproven = unproven.map_err(held::unusable).map_err(in_file)?;
         if saved.lone_checkpoint().is_some() && self.held.is_some() {
@@ -386,7 +400,8 @@ impl Verify {
                 self.file.display()
             )));
         }
-        Ok(())
+        self.expected.check_name(None)?;
+        expected::check_age(global, None)
     }
 
     fn explain(
@@ -408,8 +423,13 @@ impl Verify {
         }
         let opening = self.opening(file.applicant.as_ref())?;
         let time = ReadingTime::new(self.now_ms, system::now_ms());
-        let explanation = explain_file(chain, file, opening.as_ref(), time);
+        let explanation = explain_file(chain, file, opening.as_ref(), time, &self.expected);
         let mut explanation = explanation.map_err(|failure| failure.during(&name))?;
+        if file.kv.is_none() {
+            self.expected.check_name(None)?;
+        }
+        expected::check_age(global, explanation.as_of_ms)
+            .map_err(|failure| failure.during(&name))?;
         // A profile's document is compared only with proofs that are about a document.
         if let Some(document) = &self.document
             && (!global.defaults.has("file") || explain::recorded_hash(file).is_some())
@@ -478,6 +498,7 @@ fn explain_file(
     file: &v1::ProofFile,
     opening: Option<&Opening>,
     time: ReadingTime,
+    expected: &Expected,
 ) -> Result<Explanation, Failure> {
     match (&file.receipt, &file.map_receipt, &file.applicant, &file.kv) {
         (Some(receipt), None, None, None) => explain::entry(chain, receipt, &file.body),
@@ -486,7 +507,7 @@ fn explain_file(
             earlier => explain::code_history(chain, receipt, earlier, time),
         },
         (None, None, Some(proof), None) => explain::applicant(chain, proof, opening, time.now_ms()),
-        (None, None, None, Some(proof)) => explain::kv(chain, proof),
+        (None, None, None, Some(proof)) => explain::kv(chain, proof, expected),
         _ => {
             let message = "does not contain exactly one proof";
             Err(Failure::invalid_proof(message.to_owned()))

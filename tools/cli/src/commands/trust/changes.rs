@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use cairn_client::result_kind::expect_replaceable;
 use cairn_client::{file, session};
 use cairn_ledger::verify::health_codes::pass::change::{self, Shown};
 use cairn_office::print::qr::Qr;
@@ -11,6 +12,7 @@ use serde::Serialize;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output;
+use crate::overwrite;
 
 /// Arguments of `cairn trust changes`.
 #[derive(Debug, Args)]
@@ -56,6 +58,7 @@ impl PartView<'_> {
         let mut name = png.file_stem().unwrap_or_default().to_owned();
         name.push(format!("-{}-{}.png", self.epoch, self.part));
         let path = png.with_file_name(name);
+        expect_replaceable(&path, &[overwrite::PNG])?;
         file::write(&path, &self.qr()?.png())?;
         output::note(format_args!("wrote {}", path.display()));
         Ok(())

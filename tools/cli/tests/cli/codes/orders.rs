@@ -209,7 +209,7 @@ fn an_order_is_saved_before_it_is_submitted_and_only_that_order_resumes() {
     let (code, _, stderr) = order(&city, &node, &cohort, &yellow);
     assert_eq!(code, 1, "{stderr}");
     assert!(
-        stderr.contains("is not the resume file of an order"),
+        stderr.contains("is not an earlier result of this kind"),
         "{stderr}"
     );
 }

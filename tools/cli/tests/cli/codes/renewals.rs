@@ -86,10 +86,11 @@ fn nothing_is_renewed_with_a_bad_list_or_an_earlier_edition() {
         let overwrite = [renew(&key, &list), vec!["--not-renewed", &list]].concat();
         fails(&city.args(&overwrite), 2);
         let issued = city.write("issued.csv", "code,secret\n");
-        for other in [issued.as_str(), key.as_str()] {
+        for (other, exit) in [(issued.as_str(), 1), (key.as_str(), 2)] {
+            let before = std::fs::read(other).unwrap();
             let overwrite = [renew(&key, &list), vec!["--not-renewed", other]].concat();
-            let stderr = fails(&city.args(&overwrite), 2);
-            assert!(stderr.contains("would overwrite"), "{stderr}");
+            fails(&city.args(&overwrite), exit);
+            assert_eq!(std::fs::read(other).unwrap(), before);
         }
         assert_eq!(city.kinds().last(), Some(&EntryKind::StatusChunk));
     }

@@ -28,7 +28,9 @@ struct Finished {
 #[track_caller]
 fn run(live: &Live, exit: i32, line: &str) -> Finished {
     let words = Vec::from_iter(line.split_whitespace().chain(["-o", "json"]));
-    let output = cairn(&live.args(&words)).output().unwrap();
+    let is_offline = matches!(words[..2], ["intake", "register" | "test" | "list"]);
+    let args = if is_offline { words } else { live.args(&words) };
+    let output = cairn(&args).output().unwrap();
     let stderr = String::from_utf8(output.stderr).unwrap();
     assert_eq!(output.status.code(), Some(exit), "{line}: {stderr}");
     Finished {

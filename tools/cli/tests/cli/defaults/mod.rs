@@ -8,3 +8,4 @@ mod founding;
 mod freshness;
 mod gates;
 mod lotteries;
+mod registers;

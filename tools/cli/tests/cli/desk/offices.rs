@@ -148,10 +148,10 @@ impl Offices {
     /// The registrar chooses a list, and the notary signs the lock before the withdrawal arrives.
     pub fn choose_while_notary_signs(&self, people: &[u8], draft: &str) {
         let node = &self.live.node;
-        node.hook(|_, _: v1::ListMessagesRequest| Ok(v1::ListMessagesResponse::default()));
+        node.hook(|_, _: v1::SendMessageRequest| Ok(v1::SendMessageResponse::default()));
         self.choose(people).unwrap();
         self.sign(draft).unwrap();
-        node.hook(|backend, request: v1::ListMessagesRequest| backend.list_messages(request));
+        node.hook(|backend, request: v1::SendMessageRequest| backend.send_message(request));
     }
 
     /// Both offices sign a correction that removes these numbers.

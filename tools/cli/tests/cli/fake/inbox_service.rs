@@ -1,8 +1,13 @@
 //! The honest answers of `InboxService`: the real rules of access, with messages in memory and without limits.
 
+use std::sync::Arc;
+
 use cairn_client::system::now_ms;
 use cairn_ledger::data::inbox::{Content, LIFETIME_MS, Message};
+use cairn_ledger::data::state::MemoryState;
 use cairn_ledger::engine::inbox_access::{self, Denied, Readers};
+use cairn_ledger::engine::index::Index;
+use cairn_ledger::engine::outdated::{self, DraftSummary, SentDraft};
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use tonic::{Code, Status};
@@ -40,6 +45,38 @@ impl Backend {
             copies: 4,
             kept_until_ms,
         })
+    }
+
+    pub(super) fn refuse_outdated(&self, entry: &v1::SignedEntry) -> Answer<()> {
+        let draft = DraftSummary::of(entry).unwrap();
+        if self.ledger.status(&draft.id).state() != v1::EntryState::Unknown {
+            return Ok(());
+        }
+        let chain = &self.ledger.chain;
+        let state = &self.ledger.state;
+        let sent = self
+            .inbox
+            .iter()
+            .filter_map(|(message, _)| SentDraft::of(message));
+        let sent = Vec::from_iter(sent.map(Arc::new));
+        let mut found = outdated::in_inbox(chain, state, &draft, &sent, now_ms()).unwrap();
+        if found.is_none() && outdated::needs_index(&draft, now_ms()) {
+            let index = Index {
+                records: &MemoryState::default(),
+                indexed: 0,
+                state,
+            };
+            found =
+                outdated::on_ledger(chain, &index, self.ledger.header().tree_size, &draft).unwrap();
+        }
+        match found {
+            Some(outdated) => Err(error(
+                Code::FailedPrecondition,
+                outdated.reason(),
+                outdated.to_string(),
+            )),
+            None => Ok(()),
+        }
     }
 
     pub fn list_messages(

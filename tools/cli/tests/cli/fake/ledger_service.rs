@@ -21,6 +21,7 @@ impl Backend {
         let entry: v1::SignedEntry = canonical::decode(entry).unwrap();
         let id = hash::plain(&entry.envelope);
         let is_new = self.ledger.status(&id).state() == v1::EntryState::Unknown;
+        self.refuse_outdated(&entry)?;
         if is_new
             && self
                 .ledger
@@ -121,6 +122,7 @@ impl Backend {
 
     pub fn check_entry(&self, request: v1::CheckEntryRequest) -> Answer<v1::CheckEntryResponse> {
         let entry = canonical::decode(&request.entry).unwrap();
+        self.refuse_outdated(&entry)?;
         Ok(self.ledger.dry_run(entry, now_ms()))
     }
 
@@ -171,6 +173,7 @@ impl Backend {
     ) -> Answer<v1::GetLeaderStatusResponse> {
         Ok(v1::GetLeaderStatusResponse {
             has_leader: Some(true),
+            uncompared_members: Vec::new(),
         })
     }
 

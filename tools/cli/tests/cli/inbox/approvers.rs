@@ -354,7 +354,10 @@ fn a_draft_that_has_lost_a_conflict_says_so_and_is_not_submitted() {
         ],
     );
     let error = fails(&live.args(&["entry", "submit", &path]), 1);
-    assert!(error.contains("VERSION_CONFLICT"), "{error}");
+    assert!(
+        error.contains("VERSION_CONFLICT: another entry has written \"batch/3\" first"),
+        "{error}"
+    );
     let status = live.node.ledger().status(&entry_id(&entry));
     assert_eq!(status.state(), v1::EntryState::Unknown);
 }
@@ -385,7 +388,7 @@ fn a_renewed_draft_keeps_its_values() {
 fn a_put_fails_until_it_is_approved_and_a_repetition_sends_no_second_draft() {
     let live = live();
     let key = key_file(&live, LABORATORY);
-    let put = |value: &str, code: i32| {
+    let put_with = |value: &str, flags: &[&str], code: i32| {
         let args = [
             "kv",
             "put",
@@ -397,21 +400,40 @@ fn a_put_fails_until_it_is_approved_and_a_repetition_sends_no_second_draft() {
             "-o",
             "json",
         ];
-        let done = cairn(&live.args(&args)).assert().code(code);
+        let done = cairn(&live.args(&[&args, flags].concat()))
+            .assert()
+            .code(code);
         let result: Value = serde_json::from_str(&stdout_of(&done)).unwrap();
         result["drafts"][0].as_str().map(str::to_owned)
     };
+    let put = |value: &str, code: i32| put_with(value, &[], code);
     let first = put("passed", 11).unwrap();
     assert_eq!(put("passed", 11).unwrap(), first);
-    assert_ne!(put("failed", 11).unwrap(), first);
 
     inbox(
         &live,
         HEALTH,
         &["refuse", &first, "--reason", "check again"],
     );
-    let second = put("passed", 11).unwrap();
+    let error = fails(
+        &live.args(&[
+            "kv",
+            "put",
+            "batch/9",
+            "passed",
+            "--restricted",
+            "--key",
+            &key,
+        ]),
+        1,
+    );
+    assert!(
+        error.contains("check again") && error.contains("--resend"),
+        "{error}"
+    );
+    let second = put_with("passed", &["--resend"], 11).unwrap();
     assert_ne!(second, first);
+    assert_eq!(put("passed", 11).unwrap(), second);
     inbox(&live, HEALTH, &["sign", &second, "--yes"]);
     assert_eq!(put("passed", 0), None);
     assert_eq!(latest(&live, "batch/9"), json!([1, "passed"]));

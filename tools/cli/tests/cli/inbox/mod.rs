@@ -1,6 +1,7 @@
 //! `cairn inbox`: drafts and tags that travel through a node, and nodes that return false data about them.
 
 pub mod approvers;
+mod outdated;
 
 use std::fs;
 use std::path::Path;

@@ -125,7 +125,14 @@ fn a_revoked_author_is_named_before_its_value() {
     assert_eq!(live.run(&words(&line))["author_revoked"], true);
     let history = format!("{} --allow-revoked", read_line("history"));
     let id = live.id();
-    let verify = vec!["proof", "verify", &file, "--chain-id", &id];
+    let verify = vec![
+        "proof",
+        "verify",
+        &file,
+        "--chain-id",
+        &id,
+        "--allow-revoked",
+    ];
     for args in [
         live.args(&words(&line)),
         live.args(&words(&history)),
@@ -189,8 +196,8 @@ fn an_author_reads_its_own_values_into_private_files_and_nobody_else_does() {
     let link = live.path("link");
     std::os::unix::fs::symlink(&value, &link).unwrap();
     let get = format!("kv get {NAME} --read-own --key {key} --value-out");
-    // The link's target is missing at first, and then has another content.
-    for before in [None, Some("old")] {
+    // The link's target is missing at first, and then has an earlier version.
+    for before in [None, Some("negative")] {
         if let Some(old) = before {
             fs::write(&value, old).unwrap();
         }

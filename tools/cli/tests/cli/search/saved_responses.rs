@@ -74,6 +74,32 @@ fn every_saved_response_verifies_or_names_the_missing_call() {
     }
 }
 
+#[test]
+fn a_response_from_which_the_acts_were_removed_is_not_complete() {
+    let published = Published::read();
+    let folder = TempDir::new().unwrap();
+    let path = folder.path().join("response.json");
+    let chain_id = published.chain_id().to_string();
+    let verify = [
+        "proof",
+        "verify",
+        path.to_str().unwrap(),
+        "--chain-id",
+        &chain_id,
+    ];
+    let is_acts = |case: &&Value| case["response"] == "grpcurl CodeStatusService/ListOrders";
+    let case = published.cases().iter().find(is_acts).unwrap();
+    let whole = published.response(case);
+    let total = whole["range"]["acts"].as_array().unwrap().len();
+    for (response, listed) in [(whole.clone(), total), (json!({ "log": whole["log"] }), 0)] {
+        fs::write(&path, published.file(case, &response)).unwrap();
+        let acts = &json(&verify)["acts"];
+        assert_eq!(acts["total"], total);
+        assert_eq!(acts["listed"].as_array().unwrap().len(), listed);
+        assert_eq!(acts["is_complete"], listed == total);
+    }
+}
+
 /// The JSON pointer of each string, number and Boolean in `value`. Of a list, only the last item counts.
 fn leaves(pointer: String, value: &Value) -> Vec<String> {
     match value {
@@ -237,6 +263,7 @@ fn a_proof_file_has_one_proof_of_a_key_that_can_exist_and_no_other_text() {
 
     let node = Node::start(&ledger);
     let key = "07".repeat(32);
+    fs::remove_file(path).unwrap();
     let error = fails(
         &node.args(&["proof", "get", "map", "Evidence", &key, "--out", path]),
         2,

@@ -77,13 +77,16 @@ fn granters_erase_versions_by_name_and_rejected_values_by_position() {
     assert_in_order(
         &review,
         &[
-            "deletes 1 value",
+            "deletes 2 values",
             "version 2 of the name",
             "Health office",
             "version 3 has",
         ],
     );
-    let id = value_id(&rejected, "case");
+    // The rejected transaction has a copy of version 1.
+    assert!(review.contains("never held"), "{review}");
+    assert_eq!(states(&live, "other"), ["withheld", "withheld"]);
+    let id = value_id(&rejected, "other");
     let review = erase(
         &live,
         &format!("--entry {} --position {}", id.entry_id, id.position),
@@ -93,7 +96,7 @@ fn granters_erase_versions_by_name_and_rejected_values_by_position() {
         states(&live, "case"),
         ["erased", "erased", "present", "erased"]
     );
-    assert_eq!(states(&live, "other"), ["withheld", "withheld"]);
+    assert_eq!(states(&live, "other"), ["withheld", "erased"]);
 
     for (version, why) in [
         (2, "erased already"),

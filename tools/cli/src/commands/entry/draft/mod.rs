@@ -16,7 +16,8 @@ use std::path::{Path, PathBuf};
 
 use bytes::Bytes;
 use cairn_admin::members::restart_review;
-use cairn_admin::{approvals, entries, register_review};
+use cairn_admin::{approvals, entries};
+use cairn_client::inbox::{self, Credential};
 use cairn_client::session::{self, Session, read_genesis};
 use cairn_client::submit::state_label;
 use cairn_client::{clock, drafts, form, key_file};
@@ -28,7 +29,7 @@ use cairn_office::lottery::general_form;
 use cairn_proto::v1;
 use clap::Args;
 
-use super::context::{Context, connect_briefly, names_node};
+use super::context::{Context, connect_briefly};
 use super::in_use::InUse;
 use crate::drafts::{Approve, Proposal};
 use crate::exit::Failure;
@@ -233,7 +234,11 @@ pub async fn propose(
 ) -> Result<(), Failure> {
     let key = key_file::author(&draft.key)?;
     let entry = entries::propose(session, kind, body, &key).await?;
-    let context = Context::proven(session, &entry).await?;
+    let mut context = Context::proven(session, &entry).await?;
+    let credential = inbox::sign_in(session, &*key)?;
+    context
+        .add_changes(session, Some(&credential), &entry)
+        .await;
     write(global, session, &context, &entry, &draft.out).await
 }
 
@@ -292,38 +297,49 @@ async fn write(
 /// Shows a draft.
 pub async fn show(global: &Global, path: &Path) -> Result<(), Failure> {
     let entry = drafts::read(path)?;
-    print_draft(
-        global,
-        &Context::of_file(global, &entry, path, &MonitorCopy::default()).await?,
-        &entry,
-    )
+    if global.is_typed("chain-id") || global.is_typed("genesis") {
+        drafts::expect_ledger(&pinned_chain_id(global)?, &entry)?;
+    }
+    let mut context = Context::of_file(global, &entry, path, &MonitorCopy::default()).await?;
+    if let Some(session) = context.session(global).await {
+        context.add_changes(&session, None, &entry).await;
+    }
+    print_draft(global, &context, &entry)
 }
 
-/// Shows a draft that is in no file. `key` reads the restricted values that the draft replaces.
+/// Shows a draft that is in no file. The reader's key reads the restricted values that the draft replaces.
 pub async fn show_draft(
     global: &Global,
     session: &Session,
     entry: &v1::SignedEntry,
-    key: Option<&dyn Signer>,
+    reader: Option<(&dyn Signer, &Credential)>,
 ) -> Result<(), Failure> {
     let mut context = Context::proven(session, entry).await?;
-    if let Some(key) = key {
+    let credential = reader.map(|(_, credential)| credential);
+    context.add_changes(session, credential, entry).await;
+    if let Some((key, _)) = reader {
         context.read_withheld(session, entry, key).await?;
     }
     print_draft(global, &context, entry)
 }
 
-/// Shows a draft that is in no file, and asks whether to sign it, unless `yes` is given. Returns the steps around
-/// the draft.
+/// Shows a draft that is in no file, and asks whether to sign it, unless `yes` is given. Fails if the draft is
+/// outdated. Returns the steps around the draft.
 pub async fn confirm_draft(
     global: &Global,
     session: &Session,
     entry: &v1::SignedEntry,
-    key: &dyn Signer,
+    (key, credential): (&dyn Signer, &Credential),
     yes: bool,
 ) -> Result<Steps, Failure> {
     let mut context = Context::proven(session, entry).await?;
-    if !yes {
+    let warnings = context.add_changes(session, Some(credential), entry).await;
+    context.expect_current()?;
+    if yes {
+        for warning in warnings {
+            output::note(format_args!("warning: {warning}"));
+        }
+    } else {
         context.read_withheld(session, entry, key).await?;
     }
     confirm(global, &context, entry, &Confirmation { yes })?;
@@ -344,33 +360,32 @@ pub async fn sign(global: &Global, sign: Sign) -> Result<PathBuf, Failure> {
     let entry = drafts::read(&sign.approve.draft)?;
     let key = key_file::author(&sign.approve.key)?;
     let mut context = Context::of_file(global, &entry, &sign.approve.draft, &sign.copy).await?;
-    if context
-        .writes
-        .iter()
-        .any(register_review::replaces_withheld)
-        && let Ok(session) = connect_briefly(global).await
-    {
-        context.read_withheld(&session, &entry, &*key).await?;
+    // Signing needs no node, but a node can tell whether the draft is outdated, and whether the rules ask for this key.
+    let session = context.session(global).await;
+    if let Some(session) = &session {
+        let credential = inbox::sign_in(session, &*key)?;
+        context
+            .add_changes(session, Some(&credential), &entry)
+            .await;
+        context.expect_current()?;
+        context.read_withheld(session, &entry, &*key).await?;
     }
     if let Some(restart) = &context.restart {
         restart.check_key(&key.public_key()[..])?;
         restart.check_dropped(sign.leave_newer)?;
     }
     confirm(global, &context, &entry, &sign.confirmation)?;
-    // Signing needs no node, but a node can tell whether the rules ask for this key. It does not check a
-    // disaster recovery.
-    let mut session = None;
-    if names_node(global) && !context.is_node_silent && context.restart.is_none() {
-        session = connect_briefly(global).await.ok();
-    }
-    let signed = entries::approve(
-        session.as_ref(),
-        &chain_id,
-        &sign.approve.draft,
-        entry,
-        &key,
-    )
-    .await?;
+    let path = &sign.approve.draft;
+    let approve = |session| entries::approve(session, &chain_id, path, entry.clone(), &key);
+    let signed = match approve(session.as_ref()).await {
+        Err(failure) if failure.is_retryable() => {
+            output::note(
+                "note: no node has checked in time whether the rules require your signature",
+            );
+            approve(None).await?
+        }
+        signed => signed?,
+    };
     // In JSON, the result of the submission is the only one.
     if !sign.submit || global.output == Format::Table {
         print_draft(global, &context, &signed)?;

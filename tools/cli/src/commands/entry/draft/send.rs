@@ -55,7 +55,11 @@ pub async fn decide(
     };
     // Nobody should have to read a draft that the rules reject.
     entries::approvals(session, &entry).await?;
-    let context = Context::proven(session, &entry).await?;
+    let mut context = Context::proven(session, &entry).await?;
+    context
+        .add_changes(session, Some(&credential), &entry)
+        .await;
+    context.expect_current()?;
     let id = entry_id(&entry);
     let draft = DraftView::of(&context, &entry)?.summarised("cairn inbox show ID");
     confirm_view(global, &draft, &Confirmation { yes: decision.yes })?;

@@ -10,7 +10,6 @@ use cairn_client::submit::entry_id;
 use cairn_client::{drafts, form};
 use cairn_files::shell::quoted_path;
 use cairn_ledger::engine::kinds;
-use cairn_office::gate::gate_needs;
 use cairn_proto::v1;
 use serde::Serialize;
 
@@ -38,6 +37,9 @@ pub(super) struct DraftView {
     writes: WritesView,
     /// The authors that the form names by their ids.
     names: Vec<Named>,
+    /// Why the draft can no longer be signed or recorded.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    outdated: Option<String>,
     /// What to consider before signing.
     warnings: Vec<String>,
     /// What it covers, if it is an erasure.
@@ -125,6 +127,7 @@ impl DraftView {
         };
         let disclosure = kind.disclosure(envelope.visibility());
         let writes = WritesView(context.writes.clone());
+        let outdated = context.outdated.as_ref().map(Failure::to_string);
         let mut warnings = context.warnings.clone();
         warnings.extend(writes.warning());
         if let Some(id) = approver::of_draft(entry) {
@@ -146,6 +149,7 @@ impl DraftView {
             digits: drafts::digits(entry),
             entry_kind: form::kind_word(kind.kind),
             names: entries::mentioned(entry)?.into_iter().map(named).collect(),
+            outdated,
             warnings,
             erases: context.erases.iter().map(|it| it.en.clone()).collect(),
             form,
@@ -161,7 +165,7 @@ impl DraftView {
             old_keys: context.old_keys.clone(),
             granters: context.granters.clone(),
             losses: Losses::of(losses::of_draft(entry)),
-            gates: Gates::of(gate_needs::of_draft(entry)),
+            gates: Gates::of(context.gates.clone()),
             restart: context.restart.as_ref().map(|it| it.view(entry)),
             steps: context.steps.clone(),
             keys_command: None,
@@ -201,7 +205,8 @@ impl DraftView {
                 self.entry_kind
             ),
         };
-        let mut lines = vec![
+        let mut lines = Vec::from_iter(self.outdated.iter().map(|why| line("OUTDATED", why)));
+        lines.extend([
             line("entry", &self.entry_id),
             line("says", says),
             line("body", self.visibility),
@@ -209,7 +214,7 @@ impl DraftView {
             expiry_line(&self.not_after),
             line("signed by", self.signed_by.join("\n")),
             line("fingerprint", &self.digits),
-        ];
+        ]);
         if !self.names.is_empty() {
             let names: Vec<&str> = self.names.iter().map(|named| &*named.label).collect();
             lines.insert(2, line("names", names.join("\n")));

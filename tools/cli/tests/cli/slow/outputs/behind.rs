@@ -128,6 +128,23 @@ fn by_default_only_exempt_commands_give_a_result_from_a_stale_node() {
     assert_eq!(Vec::from_iter(with_result), EXEMPT);
 }
 
+#[test]
+fn a_typed_safety_flag_takes_effect_or_is_refused() {
+    let (ledger, names) = recorded();
+    let runs = Vec::from_iter(RUNS);
+    let other_ledger = format!("--chain-id={}", "ab".repeat(32));
+    let mut wrong = Vec::new();
+    for flag in ["--max-age=5", &other_ledger] {
+        let outcomes = outcomes_with(ledger.clone(), &names, &runs, "", "any", Some(flag));
+        for (run, outcome) in runs.iter().zip(outcomes) {
+            if outcome.printed.ends_with("exit code 0") {
+                wrong.push(format!("{} {} {flag}", run.command, run.arguments));
+            }
+        }
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
 fn recorded() -> (Ledger, Names) {
     let mut names = Names::default();
     let [ledger, _] = ledger::forked(ledger::record(&mut names));
@@ -145,11 +162,23 @@ fn depends_on_age(printed: &str) -> bool {
 /// Runs the commands in a folder and with nodes of their own. `first` stands before each node's address. An
 /// empty `max_age` stands for the default.
 fn outcomes(
+    ledger: Ledger,
+    names: &Names,
+    runs: &[&Run],
+    first: &str,
+    max_age: &str,
+) -> Vec<Outcome> {
+    outcomes_with(ledger, names, runs, first, max_age, None)
+}
+
+/// With a `flag`, each command runs a second time with that flag, and that is the outcome.
+fn outcomes_with(
     mut ledger: Ledger,
     names: &Names,
     runs: &[&Run],
     first: &str,
     max_age: &str,
+    flag: Option<&str>,
 ) -> Vec<Outcome> {
     let nodes = [Node::start(&ledger), Node::for_auditors(&ledger)];
     let folder = tempfile::tempdir().unwrap();
@@ -173,7 +202,10 @@ fn outcomes(
         cairn.env("CAIRN_CHAIN_ID", names.get("chain"));
         cairn.env("CAIRN_MAX_AGE", max_age);
         let before = requests();
-        let output = cairn.arg("--quiet").current_dir(folder.path()).output();
+        let mut output = cairn.arg("--quiet").current_dir(folder.path()).output();
+        if let Some(flag) = flag {
+            output = cairn.arg(flag).output();
+        }
         let output = output.unwrap();
         let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
         let text = (nodes.iter()).fold(text, |text, node| text.replace(&node.url, "<node>"));

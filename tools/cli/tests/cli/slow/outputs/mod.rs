@@ -180,6 +180,12 @@ fn without_ages(line: &str) -> String {
 /// Without the numbers of a line that says how long something took.
 fn without_durations(line: &str) -> String {
     let name = line.split(' ').next().unwrap_or_default();
+    if name == "proof"
+        && line.ends_with(" ago)")
+        && let Some((start, _)) = line.rsplit_once('(')
+    {
+        return format!("{start}(<duration> ago)");
+    }
     if !["age", "seconds", "time", "took"].contains(&name) {
         return line.to_owned();
     }
