@@ -7,7 +7,7 @@ use super::{crates, read, root, rust_files};
 const READERS: [&str; 4] = [
     "ledger/src/apps/health_codes/code/granters.rs",
     "ledger/src/engine/genesis",
-    "tools/admin/src/genesis",
+    "clients/admin/src/genesis",
     "tools/cli/src/commands/genesis",
 ];
 
