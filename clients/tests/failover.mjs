@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "../../web/tests/time-limit.mjs";
 import { behind, between, serve } from "./servers.mjs";
-import { cairn, request } from "./package.mjs";
+import { cairn } from "./package.mjs";
 
 const { hashDocument, InvalidProof, NotFound, Outdated, Unknown } = cairn;
 /** As long as an equal entry is the same one. */
@@ -146,24 +146,14 @@ export function failover(world) {
     assert.deepEqual(limits.slice(0, 2), [undefined, "any"]);
   });
 
-  test("a rejected entry is refused with the rule's reason, also by a node that reports it as a status", async (t) => {
+  test("a rejected entry is refused with the rule's reason", async () => {
     const { net, ledger } = world;
     const hash = hashDocument("recorded twice");
     await document("recorded twice");
-    const earlierRelease = await serve(t, async (asked, response) => {
-      const parts = [];
-      for await (const part of asked) parts.push(part);
-      const from = await request(net.nodes()[0] + asked.url, { method: asked.method, body: parts.length > 0 ? Buffer.concat(parts) : undefined });
-      const json = await from.json();
-      if (json.status) response.end(JSON.stringify({ status: json.status }));
-      else response.writeHead(from.status).end(JSON.stringify(json));
-    });
-    for (const nodes of [net.nodes(), [earlierRelease]]) {
-      const entry = ledger.sign("evidence", { hash }, net.key("author-1"));
-      await assert.rejects((await net.connect(nodes)).submit(entry), { name: "Refused", reason: "EVIDENCE_EXISTS" });
-      const { state, leaf_index } = await ledger.status(entry.entryId);
-      assert.deepEqual([state, leaf_index], ["rejected", undefined]);
-    }
+    const entry = ledger.sign("evidence", { hash }, net.key("author-1"));
+    await assert.rejects(ledger.submit(entry), { name: "Refused", reason: "EVIDENCE_EXISTS" });
+    const { state, leaf_index } = await ledger.status(entry.entryId);
+    assert.deepEqual([state, leaf_index], ["rejected", undefined]);
   });
 
   test("an answer with a changed byte proves nothing, so the next node is asked", async (t) => {

@@ -396,7 +396,6 @@ export class Ledger {
     return { ...(await this.#submit(entry, until)), is_new: !SUBMITTED.includes(state) };
   }
 
-  /** Nodes report a rejection as an error. Those of release 0.1.4 report it as a status, and need `wait_for`. */
   async #submit(entry: SignedEntry, until: number): Promise<Certified> {
     let mayBeRecorded = false;
     const onDelivery = () => {
@@ -407,10 +406,6 @@ export class Ledger {
     const judge: Judge<Certified> = async (answer, more) => {
       const status = await this.#provesStatus(id)(answer, more);
       if (status.state === "certified") return status as Certified;
-      if (status.state === "rejected") {
-        const message = `entry ${id} was rejected by the rules in block ${status.height}: ${rejection(status)}`;
-        throw Object.assign(new Refused(message, status.reason), { height: status.height });
-      }
       throw new Unknown(`entry ${id} was submitted and is ${status.state}`, "", UNDECIDED);
     };
     try {

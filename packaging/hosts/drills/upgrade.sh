@@ -6,8 +6,8 @@ at 1; newest=$(commit)
 # Its keys are still in the folder `next`, and it has a setting that the previous release does not know.
 section operate/keys.md#replace-a-nodes-keys
 office 2; step rekey
-at 2 new-node; step install
-office 2; cp new-node/member.card .; rm -r new-node
+at 2 new-node; step "install new-node"
+office 2; rm -r new-node
 decided 1 3
 at 2; eventually says "has switched" run cairn-node doctor
 sed -i '1i newer_setting = true' ../etc/cairn/node.toml

@@ -1,10 +1,7 @@
 //! A part of the upgrade: an office adds names to its register under each program. After the change to edition 10, a
-//! transaction continues the oldest history, every index has all names, and the previous release refuses the data.
+//! transaction continues the oldest history, and every index has all names.
 
 use std::collections::BTreeSet;
-use std::fs;
-use std::path::Path;
-use std::process::Stdio;
 use std::time::Instant;
 
 use anyhow::ensure;
@@ -15,14 +12,11 @@ use cairn_proto::v1::index_service_client::IndexServiceClient;
 
 use crate::harness::cairn::{Field, args};
 use crate::harness::cluster::Cluster;
-use crate::harness::process;
 use crate::scene::Scene;
 
 pub const EDITION: u32 = 10;
 /// The key file of the office that keeps the register.
 const OFFICE: &str = "organiser";
-/// The format of data directories from this edition on.
-const FORMAT: &str = "6\n";
 
 /// The names that the office has put.
 #[derive(Default)]
@@ -104,32 +98,4 @@ async fn put(scene: &Scene, rows: &str) -> anyhow::Result<()> {
     let key = scene.layout.key(OFFICE);
     let put = args!["kv", "put", "--from", list, "--public", "--key", key];
     Field(&scene.cairn.run(put).await?, "recorded").is(rows.lines().count())
-}
-
-/// Checks that every member has recorded the new format, and that the `previous` release refuses it.
-pub async fn check_no_way_back(
-    scene: &mut Scene,
-    cluster: &mut Cluster,
-    previous: &Path,
-) -> anyhow::Result<()> {
-    let began = Instant::now();
-    for id in cluster.ids() {
-        let format = fs::read_to_string(scene.layout.node_data(id).join("format"))?;
-        ensure!(format == FORMAT, "node {id} has the format {format}");
-    }
-    cluster.stop(1).await?;
-    let mut run = process::command(previous);
-    run.stdout(Stdio::piped()).stderr(Stdio::piped());
-    run.args(args!["run", "--config", scene.layout.node_config(1)]);
-    let output = process::output(run).await?;
-    let text = String::from_utf8_lossy(&output.stderr);
-    ensure!(
-        !output.status.success() && text.contains("its format is 6"),
-        "the older binary does not refuse the directory: {output:?}"
-    );
-    cluster.start(1).await?;
-    cluster.wait_for_newest().await?;
-    let what = "the older binary refuses a directory of the new edition";
-    scene.steps.done_since("no way back", what, began);
-    Ok(())
 }

@@ -27,19 +27,12 @@ use crate::harness::layout::Layout;
 use crate::harness::process;
 use crate::scene::{REJECTED, Scene};
 
-/// The releases that the nodes can begin with, oldest first.
-const RELEASES: [Release; 2] = [
-    Release {
-        version: "0.1.4",
-        edition: 9,
-        format: "5\n",
-    },
-    Release {
-        version: "0.2.0",
-        edition: 10,
-        format: "6\n",
-    },
-];
+/// The release that the nodes can begin with.
+const PREVIOUS: Release = Release {
+    version: "0.2.0",
+    edition: 10,
+    format: 6,
+};
 /// Blocks between what is agreed on now and when it begins: enough for the offices to sign.
 const AHEAD: u64 = 40;
 /// The pause between the documents of the office that writes all the time.
@@ -55,7 +48,7 @@ struct Release {
     /// The newest edition that it knows.
     edition: u32,
     /// The newest format of data directories that it opens.
-    format: &'static str,
+    format: u32,
 }
 
 /// The program that the nodes begin with.
@@ -76,14 +69,15 @@ impl Older {
         let output = output.with_context(|| format!("cannot run {}", program.display()))?;
         let text = String::from_utf8_lossy(&output.stdout);
         let version = text.split_whitespace().nth(1).unwrap_or_default();
-        let release = RELEASES.iter().find(|release| release.version == version);
-        let release = release.with_context(|| {
-            let versions = RELEASES.map(|release| release.version).join(" or ");
-            format!("{} is not cairn-node {versions}", program.display())
-        })?;
+        ensure!(
+            version == PREVIOUS.version,
+            "{} is not cairn-node {}",
+            program.display(),
+            PREVIOUS.version
+        );
         Ok(Older {
             program: Some(program.to_owned()),
-            edition: Some(release.edition),
+            edition: Some(PREVIOUS.edition),
         })
     }
 
@@ -121,11 +115,6 @@ pub async fn run(scene: &mut Scene, cluster: &mut Cluster, older: &Older) -> any
         replace_programs(scene, cluster, older, &mut register, &mut document).await?;
         let first = older.first_edition();
         change_editions(scene, cluster, first, &mut register, &mut document).await?;
-        if let Some(program) = &older.program
-            && first < edition_10::EDITION
-        {
-            edition_10::check_no_way_back(scene, cluster, program).await?;
-        }
         is_done.store(true, Ordering::Relaxed);
         Ok(())
     };
@@ -334,15 +323,15 @@ async fn read_at_every_node(scene: &Scene) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Fails if a node could not be downgraded although a release knows this edition.
+/// Fails if a node could not be downgraded although the previous release knows this edition.
 fn check_format(scene: &Scene, ids: &[u64], edition: u32) -> anyhow::Result<()> {
-    let Some(release) = RELEASES.iter().find(|release| edition <= release.edition) else {
+    if edition > PREVIOUS.edition {
         return Ok(());
-    };
+    }
     for &id in ids {
         let format = fs::read_to_string(scene.layout.node_data(id).join("format"))?;
         ensure!(
-            format == release.format,
+            format.trim().parse::<u32>()? <= PREVIOUS.format,
             "node {id} has the format {format} under edition {edition}, so it cannot go back"
         );
     }

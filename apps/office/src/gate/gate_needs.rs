@@ -69,11 +69,11 @@ pub fn of_draft(entry: &v1::SignedEntry) -> Option<Bilingual> {
 pub fn of_members() -> Bilingual {
     Bilingual::new(
         "变更生效后（即使只改地址），查验点要先得知这次变更，才会接受新的通行码。联网的查验点会自动得知；\
-         不联网的查验点从持码人的手机上扫描一次即可。0.1.1 及更早版本的程序和自行开发的查验程序不能扫描变更，\
+         不联网的查验点从持码人的手机上扫描一次即可。自行开发的查验程序不能扫描变更，\
          需要在变更后立即换用新的信任文件。",
         "once the change is made, even of an address alone, gates reject new passes until they learn it.\n\
          Gates with nodes do so by themselves; others scan it once, from a holder's phone or from\n\
-         cairn trust changes. Gates with Cairn 0.1.1 or older, or with a client library, cannot scan\n\
+         cairn trust changes. Gates that use a client library cannot scan\n\
          it: give them a new trust file right after the change (cairn trust export)",
     )
 }

@@ -17,7 +17,6 @@ use cairn_ledger::edition::PREPARED_MEMBERS;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::runtime::signers;
 use cairn_proto::v1::{self, EntryKind};
-use tonic::Code;
 
 use super::old_keys::history;
 use super::{Change, Edits, in_force, next, prepared};
@@ -124,12 +123,12 @@ pub async fn expect_compared(
     if leaving.is_empty() {
         return Ok(());
     }
-    let ask = async |channel| match ledger_client(channel)
-        .get_leader_status(v1::GetLeaderStatusRequest {})
-        .await
-    {
-        Err(status) if status.code() == Code::Unimplemented => Ok(Vec::new()),
-        response => Ok(response?.into_inner().uncompared_members),
+    let ask = async |channel| {
+        let mut client = ledger_client(channel);
+        let response = client
+            .get_leader_status(v1::GetLeaderStatusRequest {})
+            .await?;
+        Ok(response.into_inner().uncompared_members)
     };
     let uncompared = session
         .ask_several("checking the exchange of certificates", ask)

@@ -158,7 +158,7 @@ impl<'a> Values<'a> {
         }))
     }
 
-    /// `None` if no node proves them: replicas and nodes of release 0.1.3 show entries, but cannot answer this.
+    /// `None` if no node proves them: replicas show entries, but cannot answer this.
     async fn latest(
         &mut self,
         name_hashes: &[Hash],

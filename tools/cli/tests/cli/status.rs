@@ -20,13 +20,6 @@ fn node_that_fails_with(code: Code) -> Value {
 }
 
 #[test]
-fn an_older_node_without_the_method_has_no_error() {
-    let node = node_that_fails_with(Code::Unimplemented);
-    assert_eq!(node["has_leader"], Value::Null);
-    assert_eq!(node["error"], Value::Null);
-}
-
-#[test]
 fn a_refused_request_is_reported_beside_the_certificate() {
     let node = node_that_fails_with(Code::PermissionDenied);
     assert!(

@@ -24,7 +24,6 @@ use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use futures::future::join_all;
 use tokio::time::{Instant, sleep};
-use tonic::Code;
 
 /// Timeout for each call to a node.
 const ANSWER_WITHIN: Duration = Duration::from_secs(5);
@@ -118,7 +117,7 @@ pub struct NodeStatus {
     pub answer: Result<NodeAnswer, String>,
 }
 
-/// Whether a node knows a leader, or why the request failed. `None` for a replica, and for a node of release 0.1.4.
+/// Whether a node knows a leader, or why the request failed. `None` for a replica.
 pub type LeaderReport = Result<Option<bool>, String>;
 
 /// The newest certificate of one node.
@@ -212,14 +211,10 @@ async fn poll_for_leader(session: &Session) -> Result<Option<bool>, Failure> {
 async fn has_leader(session: &Session) -> Result<Option<bool>, Failure> {
     let call = async |channel| {
         let mut client = session::ledger_client(channel);
-        match client
+        let response = client
             .get_leader_status(v1::GetLeaderStatusRequest {})
-            .await
-        {
-            Ok(response) => Ok(response.into_inner().has_leader),
-            Err(status) if status.code() == Code::Unimplemented => Ok(None),
-            Err(status) => Err(status),
-        }
+            .await?;
+        Ok(response.into_inner().has_leader)
     };
     session.retry("checking for a leader", call).await
 }

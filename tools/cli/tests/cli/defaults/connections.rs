@@ -1,9 +1,9 @@
 //! Addresses, and rejected entries.
 
 use cairn_ledger::encoding::canonical;
-use cairn_proto::submission::{attach_status, reported_status};
+use cairn_proto::submission::attach_status;
 use cairn_proto::v1::{self, EntryState, RejectReason};
-use tonic::{Response, Status};
+use tonic::Status;
 
 use crate::command::{fails, json};
 use crate::scene::Scene;
@@ -26,7 +26,7 @@ fn the_error_for_a_node_without_tls_mentions_http() {
 }
 
 #[test]
-fn a_rejection_is_proven_whether_it_comes_as_an_error_or_as_a_status() {
+fn a_rejection_is_proven() {
     let mut scene = Scene::with_document();
     let duplicate = scene.document_entry();
     let file = scene.write("entry.bin", canonical::encode(&duplicate));
@@ -37,17 +37,6 @@ fn a_rejection_is_proven_whether_it_comes_as_an_error_or_as_a_status() {
     let as_error = fails(&submit, 1);
     assert!(as_error.contains("EVIDENCE_EXISTS"), "{as_error}");
     assert_eq!(block_requests(), 1);
-
-    // As a node of release 0.1.4 responds.
-    node.hook(|backend, request: v1::SubmitEntryRequest| {
-        let status = Some(reported_status(
-            backend.submit_entry(request).map(Response::new),
-        )?);
-        Ok(v1::SubmitEntryResponse { status })
-    });
-    let as_status = fails(&submit, 1);
-    assert!(as_status.contains("EVIDENCE_EXISTS"), "{as_status}");
-    assert_eq!(block_requests(), 2);
 }
 
 #[test]

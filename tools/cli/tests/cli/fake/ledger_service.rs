@@ -279,7 +279,7 @@ impl Backend {
         })
     }
 
-    /// The CLI does not need this call, so that it works with nodes of the previous release.
+    /// The CLI builds this receipt from other calls.
     pub fn get_consistency_receipt(
         &self,
         _: v1::GetConsistencyReceiptRequest,
