@@ -12,7 +12,7 @@ use cairn_client::session::{self, Session};
 use cairn_client::submit::entry_id;
 use cairn_client::{drafts, key_file};
 use cairn_ledger::entry::Signer;
-use cairn_office::inbox as office;
+use cairn_office::{draft_changes, inbox as office};
 use cairn_proto::v1::{self, DraftAction};
 use clap::{Args, Subcommand};
 use serde::Serialize;
@@ -152,6 +152,7 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
         Command::Send { file, key } => {
             let mailbox = Mailbox::open(global, &key).await?;
             let content = office::read_file(&mailbox.session.chain.id, &file)?;
+            mailbox.refuse_outdated(&content).await?;
             mailbox.send(global, content).await
         }
         Command::List(key) => list(global, &Mailbox::open(global, &key).await?).await,
@@ -209,6 +210,18 @@ impl Mailbox {
         let mailbox = Mailbox::open(global, &item.key).await?;
         let draft = items::find(mailbox.items().await?, &item.id)?.into_draft()?;
         Ok((mailbox, draft))
+    }
+
+    /// Sending a draft again would replace its author's withdrawal, and make the old signatures usable.
+    async fn refuse_outdated(&self, content: &Content) -> Result<(), Failure> {
+        let Content::Draft(v1::DraftMessage {
+            entry: Some(entry), ..
+        }) = content
+        else {
+            return Ok(());
+        };
+        let changes = draft_changes::since(&self.session, Some(&self.credential), entry).await;
+        changes.refusal.map_or(Ok(()), Err)
     }
 
     async fn send(&self, global: &Global, content: Content) -> Result<(), Failure> {

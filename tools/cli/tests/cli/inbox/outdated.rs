@@ -180,6 +180,7 @@ fn a_revocation_outlasts_later_changes_but_not_its_withdrawal() {
     assert!(exits(1, &live, OFFICES[2], "entry sign withdrawn.draft --yes").contains("withdrawn"));
     sign_offline(&live, OFFICES[2], "withdrawn.draft");
     sign_offline(&live, OFFICES[3], "withdrawn.draft");
+    exits(1, &live, OFFICES[0], "inbox send withdrawn.draft");
     assert!(exits(1, &live, 0, "entry submit withdrawn.draft").contains("DRAFT_WITHDRAWN"));
     assert!(!is_recorded(&live, &withdrawn));
 }
@@ -452,7 +453,8 @@ impl Model {
                 is_sent,
             } => self.create(OFFICES[office], is_revocation, is_sent),
             Step::Withdraw { draft } => {
-                let draft = &mut self.drafts[number(draft)];
+                let file = number(draft);
+                let draft = &mut self.drafts[file];
                 let output = run(
                     &self.live,
                     draft.author,
@@ -463,7 +465,10 @@ impl Model {
                     draft.is_sent && !draft.is_recorded,
                     "{output:?}"
                 );
-                draft.is_stopped |= output.status.success();
+                if output.status.success() {
+                    draft.is_stopped = true;
+                    exits(1, &self.live, draft.author, &format!("inbox send {file}"));
+                }
             }
             Step::Refuse { draft } => {
                 let draft = &self.drafts[number(draft)];
@@ -512,7 +517,7 @@ fn step() -> impl Strategy<Value = Step> {
 
 proptest! {
     // Few cases, because each step runs the CLI.
-    #![proptest_config(ProptestConfig { cases: 3, max_shrink_iters: 4, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: 2, max_shrink_iters: 4, ..ProptestConfig::default() })]
 
     #[test]
     fn exactly_the_drafts_that_nothing_has_overtaken_are_recorded(steps in prop::collection::vec(step(), 8..12)) {
