@@ -133,7 +133,7 @@ export function registers(world) {
     const record = (options) => ledger.record("body-erasure", erasure, key, options);
     await assert.rejects(record(), { reason: "BODIES_IN_USE" });
     // With the option, the erasure reaches the node, which knows that this author is no granter.
-    await assert.rejects(record({ eraseInUse: true }), ({ reason }) => reason === "APPROVAL_MISSING" || reason === "ROLE_NOT_ALLOWED");
+    await assert.rejects(record({ eraseInUse: true }), { reason: "MANDATE_WRONG_GRANTER" });
   });
 
   test("a watch resumes from its cursor, and follows a key change and an erasure, as the log does", async () => {

@@ -145,7 +145,7 @@ class Comparisons:
 
     def ask_verifier(self, row: Situation) -> Any:
         line = [ROOT / "verifiers/python/cairn_verify.py", self.files[row.name], "--chain-id", self.chain_id, "--json"]
-        return json.loads(self.asked_command.run(sys.executable, *line))
+        return json.loads(self.asked_command.run(sys.executable, *line, "--allow-revoked"))
 
     def test_python(self) -> None:
         self.compare_each(self.proven, lambda row: prove(cairn.connect(self.named, self.chain_id), row).facts)
@@ -408,7 +408,7 @@ class RegisterAnswers(Comparisons, RegisterSituations):
 
     def test_command(self) -> None:
         command = self.asked_command
-        self.compare_each(self.table, lambda row: command("proof verify", self.files[row.name]))
+        self.compare_each(self.table, lambda row: command("proof verify --allow-revoked", self.files[row.name]))
         self.compare_each(self.rows("get"), lambda row: command("kv get --allow-revoked --author", *row.about))
         # It asks for the latest version, so it knows more than a receipt.
         known = command("entry get", *self.rows("entry")[0].about)["transaction"]

@@ -141,8 +141,9 @@ export class Testnet {
 
   /** The same as text, where each line is an answer. The command itself asks again if a node is overloaded. */
   async lines(...words) {
-    const asked = [...words, ...(words.includes("--node") ? [] : ["--node", this.nodes().join(",")]), "--chain-id", this.chain, "--output", "json"];
-    const { stdout } = await run(join(programs, "cairn"), asked, { env: this.env, maxBuffer: 1 << 26 });
+    const asked = [...words, ...(words.includes("--node") ? [] : ["--node", this.nodes().join(",")]), "--output", "json"];
+    const env = { ...this.env, CAIRN_CHAIN_ID: this.chain };
+    const { stdout } = await run(join(programs, "cairn"), asked, { env, maxBuffer: 1 << 26 });
     await this.settled();
     return stdout;
   }

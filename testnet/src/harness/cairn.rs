@@ -94,6 +94,18 @@ impl Cairn {
         }
     }
 
+    /// The nodes and the ledger, unless the command would refuse them.
+    fn flags_for(&self, args: &[OsString]) -> &[OsString] {
+        let words = Vec::from_iter(args.iter().take(2).filter_map(|word| word.to_str()));
+        match words[..] {
+            ["key", _]
+            | ["author", "init"]
+            | ["entry", "new"]
+            | ["intake", "list" | "register" | "test"] => &[],
+            _ => &self.shared,
+        }
+    }
+
     /// Runs a command that must succeed.
     pub async fn run(&self, args: Vec<OsString>) -> anyhow::Result<Value> {
         Ok(self.call(args, 0).await?.value)
@@ -142,7 +154,7 @@ impl Cairn {
         let mut command = Command::new(&self.program);
         command
             .args(args)
-            .args(&self.shared)
+            .args(self.flags_for(args))
             .args(["-o", "json", "-q"])
             .current_dir(&self.folder)
             .env_clear()
@@ -195,7 +207,7 @@ impl Cairn {
 
     /// The command as a person would type it.
     fn line(&self, args: &[OsString]) -> String {
-        let parts = args.iter().chain(&self.shared);
+        let parts = args.iter().chain(self.flags_for(args));
         let parts = parts.map(|part| part.to_string_lossy());
         let parts = parts.map(|part| match part.contains(' ') {
             true => format!("'{part}'"),

@@ -11,7 +11,6 @@ use cairn_proto::v1;
 use cairn_proto::v1::index_service_client::IndexServiceClient;
 
 use crate::harness::cairn::{Field, args};
-use crate::harness::cluster::Cluster;
 use crate::scene::Scene;
 
 pub const EDITION: u32 = 10;

@@ -72,33 +72,41 @@ pub fn is_listed(list: &[&str], command: &[&str]) -> bool {
 
 /// Fails if the user has typed a safety flag that would have no effect on this command.
 pub fn check(global: &Global, top: &clap::Command, command: &[&str]) -> Result<(), Failure> {
-    let refusal = |flag: &str, why: &str| {
-        let command = command.join(" ");
-        Err(Failure::usage(format!(
-            "--{flag} would have no effect on cairn {command}, which {why}; omit the flag"
-        )))
-    };
+    let name = command.join(" ");
     if global.typed_max_age().is_some() && !is_listed(HONOUR_MAX_AGE, command) {
         let why = match command {
             ["pass", "verify"] => "takes the limit from max_age_s in the gate policy",
+            ["status"] | ["member", "status"] => "has a fixed limit for a recent certificate",
             _ => "does not depend on a recent certificate",
         };
-        return refusal("max-age", why);
+        return Err(refusal("max-age", &name, why));
     }
-    if let Some(flag) = ["chain-id", "genesis"]
-        .into_iter()
-        .find(|flag| global.is_typed(flag))
-        && is_listed(WITHOUT_LEDGER, command)
-    {
-        return refusal(flag, "compares nothing with a ledger");
+    if is_listed(WITHOUT_LEDGER, command) {
+        refuse_typed_ledger(global, &name)?;
     }
     if global.is_typed("passphrase-file")
         && !is_listed(WITH_KEYS, command)
         && !has_key_flag(top, command)
     {
-        return refusal("passphrase-file", "uses no key");
+        return Err(refusal("passphrase-file", &name, "uses no key"));
     }
     Ok(())
+}
+
+fn refuse_typed_ledger(global: &Global, command: &str) -> Result<(), Failure> {
+    match ["chain-id", "genesis"]
+        .into_iter()
+        .find(|flag| global.is_typed(flag))
+    {
+        Some(flag) => Err(refusal(flag, command, "compares nothing with a ledger")),
+        None => Ok(()),
+    }
+}
+
+fn refusal(flag: &str, command: &str, why: &str) -> Failure {
+    Failure::usage(format!(
+        "--{flag} would have no effect on cairn {command}, which {why}; omit the flag"
+    ))
 }
 
 fn has_key_flag(top: &clap::Command, command: &[&str]) -> bool {

@@ -10,6 +10,7 @@ use std::path::PathBuf;
 use cairn_admin::author_card;
 use cairn_audit::namesakes;
 use cairn_client::author_search::AuthorKey;
+use cairn_client::failure::FailureKind;
 use cairn_client::json::words::role_word;
 use cairn_client::session::{self, Session};
 use cairn_files::shell::quoted_path;
@@ -260,8 +261,17 @@ async fn rotate(global: &Global, session: &Session, args: Rotate) -> Result<(), 
         )));
     }
     let author = (args.author).unwrap_or_else(|| AuthorKey::Name(on_card.name.clone()));
+    let found = id(session, &author, on_card.role()).await;
+    let author = found.map_err(|failure| match (failure.kind(), &author) {
+        (FailureKind::NotFound, AuthorKey::Name(_)) => failure.map(|message| {
+            format!(
+                "{message}. For a revoked author, pass the id from cairn author list with --author"
+            )
+        }),
+        _ => failure,
+    })?;
     let body = canonical::encode(&v1::AuthorRekey {
-        author: id(session, &author, on_card.role()).await?.to_bytes(),
+        author: author.to_bytes(),
         public_key: on_card.public_key,
     });
     entry::decide(

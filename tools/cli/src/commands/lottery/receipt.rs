@@ -73,6 +73,10 @@ pub struct Issue {
 /// Writes one receipt or all of them.
 pub async fn run(global: &Global, args: Issue) -> Result<(), Failure> {
     if let Some(list) = &args.for_audit {
+        // The receipts do not say which ledger they are from.
+        if global.is_typed("chain-id") || global.is_typed("genesis") {
+            Proven::read(&session::connect(&global.settings()?).await?, &args.id).await?;
+        }
         let copied = receipts::without_secrets(&args.id, &args.receipts, list);
         let copied = copied.map_err(|error| Failure::failed(error.to_string()))?;
         Facts::default()

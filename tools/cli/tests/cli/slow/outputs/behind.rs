@@ -137,7 +137,11 @@ fn a_typed_safety_flag_takes_effect_or_is_refused() {
     for flag in ["--max-age=5", &other_ledger] {
         let outcomes = outcomes_with(ledger.clone(), &names, &runs, "", "any", Some(flag));
         for (run, outcome) in runs.iter().zip(outcomes) {
-            if outcome.printed.ends_with("exit code 0") {
+            // Without a node, this command writes the chain id into the secret receipts.
+            let records_ledger = flag == other_ledger
+                && run.command == "lottery receipt"
+                && !run.arguments.contains("--for-audit");
+            if outcome.printed.ends_with("exit code 0") && !records_ledger {
                 wrong.push(format!("{} {} {flag}", run.command, run.arguments));
             }
         }
