@@ -20,7 +20,9 @@ const NOTARY: &str = "MC4CAQAwBQYDK2VwBCIEIAsLCwsLCwsLCwsLCwsLCwsLCwsLCwsLCwsLCw
 
 /// Runs a command in the scene's folder, with its tokens.
 fn run(live: &Live, args: &[&str]) -> Assert {
-    let mut command = cairn(&live.args(args));
+    let mut command = cairn(args);
+    command.env("CAIRN_NODE", &live.node.url);
+    command.env("CAIRN_GENESIS", live.path("genesis.bin"));
     command.env("SOFTHSM2_CONF", live.path("softhsm2.conf"));
     command.current_dir(live.path("")).assert()
 }
