@@ -1,5 +1,5 @@
 //! What `pages::codes` remembers between two pages. Above all, those are the people for whom more holds than their code
-//! shows, as `pages::codes::watch` has last found them.
+//! shows, as `workflows::codes::watch` has last found them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

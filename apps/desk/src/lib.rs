@@ -14,6 +14,7 @@
 //! - `server`: the routes, and who may use them.
 //! - `pages`: a handler for each address: inbox, entries, lotteries, health codes and settings. The forms of a
 //!   lottery, and when they are offered, are in `pages::lottery`. Every signature passes `pages::review`.
+//! - `workflows`: the steps, jobs and stored tasks of lotteries and health codes.
 //! - `exchange`: drafts, tags and cards that travel through the nodes, and the status of a draft.
 //! - `desk`: the state that handlers share, and how their replies become responses.
 //! - `cases`, `counter`, `prizes`: parts of that state: the people whose health codes need attention, a shop's
@@ -42,6 +43,7 @@ mod station;
 mod store;
 mod ui;
 mod wording;
+mod workflows;
 
 use std::fs::TryLockError;
 use std::path::Path;
@@ -51,9 +53,9 @@ use std::time::Duration;
 use cairn_client::failure::Failure;
 
 use desk::Desk;
-use pages::lottery;
 use server::access::{self, Access};
 use store::folder::{self, Folder};
+use workflows::lottery;
 
 pub use options::Options;
 

@@ -1,9 +1,9 @@
-//! The handlers of requests, one module for each subject. Each reads a form, calls `cairn_office`, and
-//! renders a page.
+//! The handlers of requests, one module for each subject. Each reads a form, calls `workflows` or `cairn_office`,
+//! and renders a page.
 //!
 //! - `inbox`: drafts that wait for signatures, and files from other offices.
 //! - `review`: what a signature does, before it is given.
-//! - `content`, `lottery_files`: records in words, and what the office keeps about a lottery. Reviews need both.
+//! - `content`: records in words.
 //! - `entry`: a form for every kind of entry.
 //! - `lottery`: the steps of a lottery, and the jobs that take them.
 //! - `lottery_page`: a lottery together with the drafts about it.
@@ -18,7 +18,6 @@ pub mod entry;
 pub mod health;
 pub mod inbox;
 pub mod lottery;
-pub mod lottery_files;
 pub mod lottery_page;
 pub mod members;
 pub mod question;

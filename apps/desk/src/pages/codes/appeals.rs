@@ -25,7 +25,6 @@ use cairn_office::code::order::effect;
 use cairn_proto::v1::{self, EntryKind, Role};
 use maud::{Markup, html};
 
-use super::appellants;
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
 use crate::pages::refusal;
@@ -35,6 +34,7 @@ use crate::store::keys::{self, Author};
 use crate::ui::form::Form;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, Need, Tab, fact, facts, field, file, time, untrusted};
+use crate::workflows::codes::appellants;
 
 /// The key of the job that records an appeal or a decision.
 const JOB: &str = "codes/appeals";

@@ -15,9 +15,7 @@ use cairn_office::code::order::overlap::Term;
 use cairn_proto::v1::{self, CodeStatus};
 use maud::{Markup, html};
 
-use super::tasks::{self, NewStatus};
-use super::watch::{Work, contested, has_lapsed, uncorrected};
-use super::{appeals, appellants, follow_ups, forms, orders, people};
+use super::{appeals, follow_ups, forms, orders, people};
 use crate::cases::Case;
 use crate::desk::Desk;
 use crate::error::DeskError;
@@ -27,6 +25,9 @@ use crate::store::keys::Author;
 use crate::ui::form::Form;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, fact, notice};
+use crate::workflows::codes::appellants;
+use crate::workflows::codes::tasks::{self, NewStatus};
+use crate::workflows::codes::watch::{Work, contested, has_lapsed, uncorrected};
 
 /// The corrections that this authority has to order, each with its person if that is known.
 pub fn due<'a>(

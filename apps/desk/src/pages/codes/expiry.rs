@@ -16,9 +16,6 @@ use cairn_ledger::hash;
 use cairn_office::code::codes_file;
 use maud::{Markup, html};
 
-use super::seen::{self, Past};
-use super::tasks::Task;
-use super::watch::{MAX_BYTES, Work};
 use super::{forms, people, renewals};
 use crate::cases::{Code, Expiring};
 use crate::desk::Desk;
@@ -26,6 +23,9 @@ use crate::error::DeskError;
 use crate::ui::form::Form;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, fact, untrusted};
+use crate::workflows::codes::seen::{self, Past};
+use crate::workflows::codes::tasks::Task;
+use crate::workflows::codes::watch::{MAX_BYTES, Work};
 
 /// The key of the job that reads many codes.
 const JOB: &str = "codes/expiry";

@@ -13,8 +13,6 @@ use cairn_office::code::order::overlap::{Overlap, Term};
 use cairn_proto::v1::{self, CodeStatus};
 use maud::{Markup, html};
 
-use super::tasks::{self, NewStatus};
-use super::watch::Work;
 use super::{Urgency, forms, orders, people};
 use crate::cases::Case;
 use crate::desk::Desk;
@@ -22,6 +20,8 @@ use crate::error::DeskError;
 use crate::ui::form::Form;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, fact, notice, time, untrusted};
+use crate::workflows::codes::tasks::{self, NewStatus};
+use crate::workflows::codes::watch::Work;
 
 /// People who need the same order at the same time.
 pub struct FollowUp<'a> {

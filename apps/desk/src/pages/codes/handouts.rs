@@ -18,11 +18,11 @@ use cairn_office::code::handout::{Handout, LINK};
 use csv::StringRecord;
 use maud::html;
 
-use super::tasks::Task;
 use crate::desk::{Desk, Reply};
 use crate::error::DeskError;
 use crate::store::folder::file_error;
 use crate::ui::widgets::Tab;
+use crate::workflows::codes::tasks::Task;
 
 /// The codes that a task has issued: each beside its line of the list, and with its link.
 pub async fn codes(State(desk): State<Arc<Desk>>, Path(id): Path<String>) -> Response {

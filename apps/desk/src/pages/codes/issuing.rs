@@ -16,8 +16,6 @@ use cairn_office::code::people_list::PeopleList;
 use cairn_proto::v1::{self, EntryKind};
 use maud::{Markup, html};
 
-use super::latecomers::{self, Awaited};
-use super::tasks::{self, NewCodes, Task};
 use super::{forms, lists, people, questions};
 use crate::desk::Desk;
 use crate::error::DeskError;
@@ -28,6 +26,8 @@ use crate::ui::checks::CHOSEN;
 use crate::ui::form::{Form, ListField};
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{fact, notice, untrusted};
+use crate::workflows::codes::latecomers::{self, Awaited};
+use crate::workflows::codes::tasks::{self, NewCodes, Task};
 
 /// The field of the list.
 const FIELD: ListField = ListField::Holders;

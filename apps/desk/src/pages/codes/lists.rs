@@ -8,7 +8,6 @@ use cairn_office::code::list_checks::IssueRecord;
 use cairn_office::code::people_list::{self, Matched, PeopleList};
 use maud::{Markup, html};
 
-use super::tasks::Task;
 use super::{people, questions};
 use crate::cases::Code;
 use crate::desk::Desk;
@@ -18,6 +17,7 @@ use crate::store::folder::{self, Folder, Upload, file_error};
 use crate::ui::form::{Form, ListField};
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{fact, notice};
+use crate::workflows::codes::tasks::Task;
 
 /// The field of the list.
 pub const FIELD: ListField = ListField::Codes;

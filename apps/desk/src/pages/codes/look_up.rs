@@ -14,9 +14,7 @@ use cairn_office::code::paper_pass::CurrentPass;
 use cairn_office::code::{codes_file, people as holders};
 use maud::{Markup, html};
 
-use super::tasks::Task;
-use super::watch::Work;
-use super::{handouts, lists, people, seen};
+use super::{handouts, lists, people};
 use crate::cases::{Code, LookedUp};
 use crate::desk::{Desk, Reply};
 use crate::error::DeskError;
@@ -24,6 +22,9 @@ use crate::pages::refusal;
 use crate::ui::form::Form;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, Tab, fact, facts, field, notice, time, untrusted};
+use crate::workflows::codes::seen;
+use crate::workflows::codes::tasks::Task;
+use crate::workflows::codes::watch::Work;
 
 /// The form.
 pub fn form(msg: Messages) -> Markup {

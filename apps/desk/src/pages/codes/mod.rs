@@ -1,45 +1,34 @@
 //! Health codes: an authority issues codes and orders their status, any office files appeals, others
 //! decide them, and each authority sees its own acts.
 //!
-//! - `tasks`: codes that are issued and orders, with their directories and jobs. `task_list` shows the tasks.
-//!   `ending`: abandoning a task.
+//! - `task_list`: the tasks that issue codes or give orders.
 //! - `forms`: the forms of an authority, which offer what its mandates allow.
 //! - `lists`: the codes of the people in a list. `questions`: what else the list says about them. `people`: their names.
 //! - `look_up`: the codes of one person, with a pass and a sheet to print.
 //! - `issuing`: the review of new codes. `handouts`: their file, links and sheets.
 //! - `orders`: the review of an order. `selection` says whom it includes.
-//! - `watch`: compares codes with the orders in force, whose history is in `seen`. `follow_ups`: what is left to order.
-//!   `latecomers`: those who get their code after an order.
-//! - `renewals`: the tasks that give codes a later end. `renewal_job` does their work. `expiry`: the codes that need
-//!   one soon.
+//! - `follow_ups`: what is left to order.
+//! - `renewals`: the tasks that give codes a later end. `expiry`: the codes that need one soon.
 //! - `check_in`: a station's page.
 //! - `appeals`: filing and deciding. `corrections`: what the authority does after a granted appeal.
-//!   `appellants` finds the code for an appeal.
 
 mod appeals;
-mod appellants;
 mod check_in;
 mod corrections;
-mod ending;
 mod expiry;
 mod follow_ups;
 mod forms;
 mod handouts;
 mod issuing;
-mod latecomers;
 mod lists;
 mod look_up;
 mod orders;
-mod people;
+pub mod people;
 mod questions;
-mod renewal_job;
 mod renewals;
-mod seen;
 mod selection;
 mod task_list;
-mod tasks;
 mod texts;
-mod watch;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -69,9 +58,10 @@ use crate::store::offices::Office;
 use crate::ui::form::Sent;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, Tab, notice, time, untrusted};
+use crate::workflows::codes::ending;
+use crate::workflows::codes::tasks::{self, ApprovalStage, Task};
+use crate::workflows::codes::watch::{self, Work};
 pub use questions::forget_settled as forget_settled_questions;
-use tasks::{ApprovalStage, Task};
-use watch::Work;
 
 /// Acts that the page shows; the newest ones.
 const MAX_ACTS: usize = 200;

@@ -18,9 +18,7 @@ use cairn_proto::v1::{self, CodeStatus, EntryKind};
 use maud::html;
 
 use super::selection::{Circumstances, Selection};
-use super::tasks::{self, FollowUp, NewStatus, Origin, Reviewed, Task};
-use super::watch::Work;
-use super::{ending, forms, lists, people};
+use super::{forms, lists, people};
 use crate::cases::{Case, Code};
 use crate::desk::Desk;
 use crate::error::DeskError;
@@ -31,6 +29,9 @@ use crate::ui::checks::CHOSEN;
 use crate::ui::form::Form;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::fact;
+use crate::workflows::codes::ending;
+use crate::workflows::codes::tasks::{self, FollowUp, NewStatus, Origin, Reviewed, Task};
+use crate::workflows::codes::watch::Work;
 
 /// How far the latest certificate may be behind a correct clock. A follow-up is due as soon as a status lapses, and
 /// must not leave its people out because no certificate shows that time yet.

@@ -18,8 +18,6 @@ use cairn_office::code::renew;
 use cairn_proto::v1::{self, EntryKind};
 use maud::{Markup, html};
 
-use super::tasks::{self, Task};
-use super::watch::{Work, waiting_codes};
 use super::{Urgency, forms, lists, people};
 use crate::cases::{Case, Code};
 use crate::desk::{Desk, Reply};
@@ -30,6 +28,8 @@ use crate::store::keys::Passphrases;
 use crate::ui::form::Form;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, Tab, fact, time, untrusted};
+use crate::workflows::codes::tasks::{self, Task};
+use crate::workflows::codes::watch::{Work, waiting_codes};
 
 /// People whose codes a task has not renewed, and who can be renewed at the same time.
 pub struct Later<'a> {

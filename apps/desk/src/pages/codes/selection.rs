@@ -14,11 +14,11 @@ use cairn_proto::v1;
 use maud::{Markup, html};
 
 use super::people::{self, MAX_SHOWN, term};
-use super::tasks::{FollowUp, Origin, Reviewed};
 use crate::cases::Code;
 use crate::ui::checks::CHOSEN;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{fact, notice};
+use crate::workflows::codes::tasks::{FollowUp, Origin, Reviewed};
 
 /// The value of the box that chooses all. Other boxes have a line of the list.
 const ALL: &str = "all";

@@ -10,7 +10,6 @@ use cairn_client::text::count;
 use cairn_proto::v1::EntryKind;
 use maud::{Markup, html};
 
-use super::tasks::{ApprovalStage, Task};
 use super::{lists, people};
 use crate::desk::{Desk, Reply};
 use crate::error::DeskError;
@@ -18,6 +17,7 @@ use crate::pages::review;
 use crate::store::folder::file_error;
 use crate::store::keys::Author;
 use crate::ui::widgets::{self, Tab, fact, notice, passphrase, time, untrusted};
+use crate::workflows::codes::tasks::{ApprovalStage, Task};
 
 /// The tasks that are not done, the newest first.
 pub async fn open(

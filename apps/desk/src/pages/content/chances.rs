@@ -8,10 +8,10 @@ use maud::{Markup, html};
 
 use crate::desk::Desk;
 use crate::error::DeskError;
-use crate::pages::lottery_files::basis::Basis;
-use crate::pages::lottery_files::files::Files;
 use crate::ui::messages::messages;
 use crate::ui::widgets::{self, fact, notice, untrusted, untrusted_str};
+use crate::workflows::lottery_files::basis::Basis;
+use crate::workflows::lottery_files::files::Files;
 
 /// The file with the [`Entrants`].
 const ENTRANTS: &str = "entrants.json";

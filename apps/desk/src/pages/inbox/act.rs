@@ -19,13 +19,13 @@ use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
 use crate::exchange::{self, DraftStatus, OpenDraft, credentials};
 use crate::pages::codes;
-use crate::pages::lottery::lock;
 use crate::pages::review::{self, Review};
 use crate::store::draft_store::{self, StoredDraft, update_meta};
 use crate::store::keys;
 use crate::ui::form::{Form, Sent};
 use crate::ui::messages::Messages;
 use crate::ui::widgets::Tab;
+use crate::workflows::lottery::lock;
 
 /// Takes an action, and leads to the page that the field `back` names, or else to the draft.
 pub async fn handle(

@@ -16,8 +16,6 @@ use cairn_office::lottery::void::{self, Void};
 use cairn_office::lottery::{choose, close, correct, freeze};
 use cairn_proto::v1::{self, ChoiceResult, EntryKind, RejectReason, RulingDecision};
 
-use super::lock;
-use super::roles::Roles;
 use super::typed::{self, numbers};
 use crate::desk::{Desk, parse_id};
 use crate::error::{AtField as _, DeskError};
@@ -27,6 +25,8 @@ use crate::store::documents::{self, Document};
 use crate::store::draft_store;
 use crate::store::folder::{self, Upload, file_name};
 use crate::ui::form::{Form, ListField};
+use crate::workflows::lottery::lock;
+use crate::workflows::lottery::roles::Roles;
 
 /// The field of the form with the buttons of the day of choice.
 pub const AT_TURN: &str = "at-turn";

@@ -10,10 +10,10 @@ use maud::{Markup, html};
 
 use super::drafts::AT_TURN;
 use super::view::{Panel, View};
-use crate::pages::lottery_files::own_rows::own_rows;
 use crate::pages::review;
 use crate::store::keys::Author;
 use crate::ui::widgets::{Need, fact, field, file, form, passphrase, untrusted, untrusted_str};
+use crate::workflows::lottery_files::own_rows::own_rows;
 
 /// Numbers that are named after the one whose turn it is.
 const CALLED_AHEAD: usize = 3;

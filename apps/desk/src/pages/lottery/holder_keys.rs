@@ -6,15 +6,15 @@ use cairn_office::lottery::files::receipts::{self, ReceiptsError};
 use cairn_proto::v1::LotteryStage;
 use maud::html;
 
-use super::jobs::export_job_key;
-use super::outputs;
 use super::view::{Panel, View};
 use crate::desk::Desk;
 use crate::error::DeskError;
-use crate::pages::lottery_files::files::{Files, RECEIPTS};
 use crate::store::folder::Upload;
 use crate::ui::form::Form;
 use crate::ui::widgets::form;
+use crate::workflows::lottery::jobs::export_job_key;
+use crate::workflows::lottery::outputs;
+use crate::workflows::lottery_files::files::{Files, RECEIPTS};
 
 /// Tells the registrar to delete the keys, as long as it has them.
 pub fn panel(view: &View<'_>) -> Option<Panel> {

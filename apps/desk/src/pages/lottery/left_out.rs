@@ -13,10 +13,10 @@ use super::list_forms::{
 };
 use super::view::{Panel, View};
 use crate::error::DeskError;
-use crate::pages::lottery_files::files::{Files, RECEIPTS};
-use crate::pages::lottery_files::kept_lists::RegisteredList;
-use crate::pages::lottery_files::list::{Added, List};
 use crate::ui::widgets::{contact, fact, notice, untrusted, untrusted_str};
+use crate::workflows::lottery_files::files::{Files, RECEIPTS};
+use crate::workflows::lottery_files::kept_lists::RegisteredList;
+use crate::workflows::lottery_files::list::{Added, List};
 
 /// The task, if the roster is locked and the registrar has one.
 pub async fn panel(view: &View<'_>) -> Result<Option<Panel>, DeskError> {

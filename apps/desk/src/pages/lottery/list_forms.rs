@@ -8,16 +8,16 @@ use maud::{Markup, html};
 use super::view::{Panel, View};
 use crate::error::DeskError;
 use crate::exchange;
-use crate::pages::lottery_files::files::PROBLEMS;
-use crate::pages::lottery_files::kept_lists::RegisteredList;
-use crate::pages::lottery_files::list::{List, MAX_SHOWN_PROBLEMS};
-use crate::pages::lottery_files::list_check::split_problem;
-use crate::pages::lottery_files::own_rows::own_rows;
 use crate::ui::form::ListField;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{
     self, Need, auto_form, contact, field, file, form, notice, untrusted, untrusted_str,
 };
+use crate::workflows::lottery_files::files::PROBLEMS;
+use crate::workflows::lottery_files::kept_lists::RegisteredList;
+use crate::workflows::lottery_files::list::{List, MAX_SHOWN_PROBLEMS};
+use crate::workflows::lottery_files::list_check::split_problem;
+use crate::workflows::lottery_files::own_rows::own_rows;
 
 /// The form that chooses a list.
 pub fn choose_list(view: &View<'_>) -> Markup {

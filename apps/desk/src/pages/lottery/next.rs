@@ -7,12 +7,13 @@ use cairn_ledger::apps::lottery::schedule::Wait;
 use cairn_proto::v1::{EntryKind, LotteryStage};
 use maud::html;
 
-use super::jobs::{job_key, waiting_job_key};
 use super::view::{Panel, View};
-use super::{counter, disputes, hall, holder_keys, left_out, outputs, registration, seed};
+use super::{counter, disputes, hall, holder_keys, left_out, registration, seed};
 use crate::error::DeskError;
 use crate::pages::content::about;
 use crate::ui::widgets::{Need, file, form, time};
+use crate::workflows::lottery::jobs::{job_key, waiting_job_key};
+use crate::workflows::lottery::outputs;
 
 /// The panels about what happens now, the most urgent first.
 pub async fn panels(view: &View<'_>) -> Result<Vec<Panel>, DeskError> {

@@ -7,14 +7,14 @@ use maud::{Markup, html};
 use super::list_forms::{columns, confirmation, file_address, hand_over, lacks_tag_key, receive};
 use super::view::{Panel, View};
 use crate::error::DeskError;
-use crate::pages::lottery_files::basis::Basis;
-use crate::pages::lottery_files::comparison::Comparison;
-use crate::pages::lottery_files::files::{OPEN_RECEIPTS, OUTER, RECEIVED};
-use crate::pages::lottery_files::list::List;
 use crate::store::keys::Key;
 use crate::ui::bad_lines;
 use crate::ui::form::ListField;
 use crate::ui::widgets::{self, Need, auto_form, fact, file, form, notice, passphrase, untrusted};
+use crate::workflows::lottery_files::basis::Basis;
+use crate::workflows::lottery_files::comparison::Comparison;
+use crate::workflows::lottery_files::files::{OPEN_RECEIPTS, OUTER, RECEIVED};
+use crate::workflows::lottery_files::list::List;
 
 /// The notary's part in the registration.
 pub async fn panels(view: &View<'_>) -> Result<Vec<Panel>, DeskError> {

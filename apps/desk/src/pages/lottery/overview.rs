@@ -15,19 +15,19 @@ use cairn_office::lottery::queries::list::{facts, list as lotteries};
 use cairn_proto::v1::{EntryKind, LotteryStage};
 use maud::{Markup, html};
 
-use super::jobs::{job_key, waiting_job};
-use super::roles::Roles;
 use super::view::View;
 use super::{disputes, hall, next, outputs, seed, winners};
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
 use crate::exchange;
 use crate::pages::content::{about, chances, summary};
-use crate::pages::lottery_files::basis::Basis;
-use crate::pages::lottery_files::files::{Files, INNER, OPEN_RECEIPTS, OUTER, PROBLEMS};
-use crate::pages::lottery_files::list::List;
 use crate::store::folder::{file_error, file_name};
 use crate::ui::widgets::{self, Need, Tab, field, form, untrusted};
+use crate::workflows::lottery::jobs::{job_key, waiting_job};
+use crate::workflows::lottery::roles::Roles;
+use crate::workflows::lottery_files::basis::Basis;
+use crate::workflows::lottery_files::files::{Files, INNER, OPEN_RECEIPTS, OUTER, PROBLEMS};
+use crate::workflows::lottery_files::list::List;
 
 /// All lotteries: first those in which the office takes part.
 pub async fn list(State(desk): State<Arc<Desk>>) -> Response {

@@ -11,16 +11,17 @@ use super::list_forms::{
     another_list, choose_list, columns_form, contradictions, discard, file_address, hand_over,
     lacks_tag_key, problems,
 };
+use super::notary;
 use super::view::{Panel, View};
-use super::{lock, notary};
 use crate::error::DeskError;
 use crate::pages::content::about;
-use crate::pages::lottery_files::files::{INNER, OPEN_RECEIPTS, RETURNED};
-use crate::pages::lottery_files::kept_lists::RegisteredList;
-use crate::pages::lottery_files::list::{List, MAX_SHOWN_PROBLEMS};
 use crate::pages::review;
 use crate::store::keys::Author;
 use crate::ui::widgets::{contact, facts, form, notice, passphrase, untrusted, untrusted_str};
+use crate::workflows::lottery::lock;
+use crate::workflows::lottery_files::files::{INNER, OPEN_RECEIPTS, RETURNED};
+use crate::workflows::lottery_files::kept_lists::RegisteredList;
+use crate::workflows::lottery_files::list::{List, MAX_SHOWN_PROBLEMS};
 
 /// The office's part in the registration.
 pub async fn panels(view: &View<'_>) -> Result<Vec<Panel>, DeskError> {

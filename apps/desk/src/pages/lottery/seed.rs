@@ -7,14 +7,14 @@ use cairn_office::lottery::round::proxy_for;
 use cairn_proto::v1::{self, EntryKind};
 use maud::{Markup, html};
 
-use super::beacon::{Origin, host};
-use super::digits::Entered;
 use super::view::{Panel, View};
 use crate::pages::review;
 use crate::store::keys::Author;
 use crate::ui::widgets::{
     Need, contact, fact, field, file, form, notice, passphrase, time, untrusted, untrusted_str,
 };
+use crate::workflows::lottery::beacon::{Origin, host};
+use crate::workflows::lottery::digits::Entered;
 
 /// The form for the digits, and once they are entered, their review.
 pub fn digits(view: &View<'_>, notary: &Author) -> Panel {

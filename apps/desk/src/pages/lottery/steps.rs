@@ -13,22 +13,22 @@ use cairn_office::lottery::round::Source;
 use cairn_office::lottery::row_name::serials_in;
 use cairn_proto::v1::{self, EntryKind};
 
-use super::beacon::save_relay;
-use super::digits::Entered;
 use super::drafts::{DraftStep, draft};
 use super::holder_keys;
-use super::jobs::{self, JobKind, job_key, waiting_job_key};
-use super::list_steps::{self, ListStep};
-use super::roles::Roles;
 use super::typed::numbers;
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::{AtField as _, DeskError};
-use crate::pages::lottery_files::files::{Files, ROUND};
 use crate::pages::review::{self, Proposal};
 use crate::store::documents::{self, Document};
 use crate::store::keys::Passphrases;
 use crate::ui::form::{Form, Sent};
 use crate::ui::widgets::Tab;
+use crate::workflows::lottery::beacon::save_relay;
+use crate::workflows::lottery::digits::Entered;
+use crate::workflows::lottery::jobs::{self, JobKind, job_key, waiting_job_key};
+use crate::workflows::lottery::list_steps::{self, ListStep};
+use crate::workflows::lottery::roles::Roles;
+use crate::workflows::lottery_files::files::{Files, ROUND};
 
 /// A step, as the last part of its address names it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -15,18 +15,18 @@ use cairn_office::lottery::queries::pending;
 use cairn_proto::v1::{self, EntryKind};
 use maud::{Markup, Render, html};
 
-use super::roles::Roles;
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::exchange::{self, OpenDraft};
-use crate::pages::lottery_files::basis::Basis;
-use crate::pages::lottery_files::files::Files;
 use crate::pages::review;
 use crate::prizes::Prizes;
 use crate::store::folder::Settings;
 use crate::store::keys::{Author, Key};
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{contact, form, passphrase};
+use crate::workflows::lottery::roles::Roles;
+use crate::workflows::lottery_files::basis::Basis;
+use crate::workflows::lottery_files::files::Files;
 
 /// A lottery, and the office that looks at it.
 pub struct View<'a> {

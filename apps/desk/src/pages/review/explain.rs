@@ -27,13 +27,13 @@ use crate::error::DeskError;
 use crate::pages::content::body_view::BodyView;
 use crate::pages::content::fields::kind_label;
 use crate::pages::content::{members, summary, visibility};
-use crate::pages::lottery_files::comparison::Comparison;
-use crate::pages::lottery_files::files::Files;
-use crate::pages::lottery_files::list::List;
-use crate::pages::lottery_files::own_rows::own_rows;
 use crate::store::{documents, keys};
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{time, untrusted, untrusted_str};
+use crate::workflows::lottery_files::comparison::Comparison;
+use crate::workflows::lottery_files::files::Files;
+use crate::workflows::lottery_files::list::List;
+use crate::workflows::lottery_files::own_rows::own_rows;
 
 /// Number of rows that are named one by one.
 const MAX_NAMED: usize = 1_000;

@@ -20,13 +20,13 @@ use cairn_proto::v1::{PlaceStatus, RejectReason};
 use ed25519_dalek::SigningKey;
 use maud::{Markup, html};
 
-use super::hand_overs;
-use super::scans::{self, Scan, Stage};
 use crate::counter::Answer;
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::store::keys::Author;
 use crate::ui::widgets::{time, untrusted, untrusted_str};
+use crate::workflows::lottery::hand_overs;
+use crate::workflows::lottery::scans::{self, Scan, Stage};
 
 /// The counter of one shop for one lottery.
 pub struct Till<'a> {

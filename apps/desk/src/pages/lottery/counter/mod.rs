@@ -9,13 +9,9 @@
 //! the clerk.
 //!
 //! - `answer`: the counter's response to a scan. `page` shows the response, and what needs attention.
-//! - `scans`: the counter's own redemptions, until the goods are handed over. `hand_overs` has the redemptions from
-//!   then on.
 
 mod answer;
-mod hand_overs;
 mod page;
-mod scans;
 mod texts;
 
 use std::sync::Arc;
@@ -34,7 +30,6 @@ use cairn_proto::v1::{self, PlaceStatus};
 use ed25519_dalek::SigningKey;
 use maud::html;
 
-use super::roles::Roles;
 use super::view::{Panel, View};
 use crate::counter::{Answer, PROMPT_MS};
 use crate::desk::{Desk, Reply, parse_id};
@@ -44,6 +39,8 @@ use crate::store::keys::Author;
 use crate::ui::form::{Form, Sent};
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{Tab, time, untrusted};
+use crate::workflows::lottery::roles::Roles;
+use crate::workflows::lottery::{hand_overs, scans};
 use answer::Till;
 
 /// Until when prizes can be redeemed, if that time is still to come.

@@ -9,8 +9,6 @@ use cairn_office::print::qr::Qr;
 use cairn_proto::v1::EntryKind;
 use maud::{Markup, PreEscaped, html};
 
-use super::hand_overs::{self, HandOver};
-use super::scans::{self, Scan, Stage};
 use crate::counter::{Answer, PROMPT_MS, Turn};
 use crate::desk::Desk;
 use crate::error::DeskError;
@@ -19,6 +17,8 @@ use crate::pages::review;
 use crate::store::keys::Author;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, fact, field, notice, passphrase, time, untrusted, untrusted_str};
+use crate::workflows::lottery::hand_overs::{self, HandOver};
+use crate::workflows::lottery::scans::{self, Scan, Stage};
 
 /// How long the answer to a scan is shown, so that the next customer is not served on it.
 const ANSWER_MS: u64 = 60_000;

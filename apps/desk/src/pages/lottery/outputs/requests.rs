@@ -14,15 +14,15 @@ use cairn_office::lottery::receipt_sheet::Stack;
 use cairn_office::print::page_address;
 use cairn_proto::v1;
 
-use super::output::{Output, Sources};
-use super::public_list::Choice;
-use super::writer::{self, Order};
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::{AtField as _, DeskError};
 use crate::store::folder::{file_error, file_name};
 use crate::ui::form::{Form, Sent};
 use crate::ui::messages::Messages;
 use crate::ui::widgets::Tab;
+use crate::workflows::lottery::outputs::output::{Output, Sources};
+use crate::workflows::lottery::outputs::public_list::Choice;
+use crate::workflows::lottery::outputs::writer::{self, Order};
 
 /// Starts the job that a form asks for.
 pub async fn make(

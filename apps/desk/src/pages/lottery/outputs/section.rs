@@ -9,17 +9,17 @@ use cairn_office::lottery::receipt_sheet::Stack;
 use cairn_proto::v1::{self, LotteryStage};
 use maud::{Markup, html};
 
-use super::output::{Output, Sources};
-use super::public_list::{self, Choice, Preview};
-use super::writer::SmsSummary;
 use crate::desk::Desk;
 use crate::error::DeskError;
-use crate::pages::lottery::jobs::export_job_key;
-use crate::pages::lottery_files::basis::Basis;
-use crate::pages::lottery_files::kept_lists::RegisteredList;
-use crate::pages::lottery_files::list::List;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, field, form, notice, untrusted};
+use crate::workflows::lottery::jobs::export_job_key;
+use crate::workflows::lottery::outputs::output::{Output, Sources};
+use crate::workflows::lottery::outputs::public_list::{self, Choice, Preview};
+use crate::workflows::lottery::outputs::writer::SmsSummary;
+use crate::workflows::lottery_files::basis::Basis;
+use crate::workflows::lottery_files::kept_lists::RegisteredList;
+use crate::workflows::lottery_files::list::List;
 
 /// Files with sheets that are listed without a click.
 const MAX_SHOWN_STACKS: usize = 12;

@@ -37,11 +37,11 @@ use super::roles::Roles;
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::job_runner::Job;
-use crate::pages::lottery_files::basis::Basis;
-use crate::pages::lottery_files::files::{Files, ROUND};
 use crate::store::documents::Document;
 use crate::store::folder::{self, file_error};
 use crate::store::keys::{Key, Passphrases, no_key};
+use crate::workflows::lottery_files::basis::Basis;
+use crate::workflows::lottery_files::files::{Files, ROUND};
 
 /// The files that name the running job, and the one that waits.
 const RUNNING: [&str; 2] = ["running.json", "waiting.json"];

@@ -13,11 +13,11 @@ use maud::{Markup, html};
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::exchange;
-use crate::pages::lottery_files::files::Files;
-use crate::pages::lottery_files::list::List;
 use crate::store::draft_store::{self, StoredDraft};
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{fact, notice};
+use crate::workflows::lottery_files::files::Files;
+use crate::workflows::lottery_files::list::List;
 
 /// Fails if the registrar has a pending list. The page offers no lock then, but it may have been open for a while.
 pub fn expect_no_pending_list(desk: &Desk, lottery: &Hash) -> Result<(), DeskError> {

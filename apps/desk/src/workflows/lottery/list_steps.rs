@@ -9,18 +9,19 @@ use cairn_office::lottery::files::tag_files;
 use cairn_proto::v1::LotteryStage;
 
 use super::jobs::{self, JobKind, job_key};
-use super::{left_out, lock};
+use super::lock;
 use crate::desk::Desk;
 use crate::error::{AtField as _, DeskError};
 use crate::job_runner::Job;
-use crate::pages::lottery_files::basis::Basis;
-use crate::pages::lottery_files::comparison::DIFFERENCES;
-use crate::pages::lottery_files::files::{Files, OPEN_RECEIPTS};
-use crate::pages::lottery_files::kept_lists::RegisteredList;
-use crate::pages::lottery_files::list::List;
+use crate::pages::lottery::left_out;
 use crate::store::folder::Upload;
 use crate::ui::form::{Form, ListField};
 use crate::ui::messages::Messages;
+use crate::workflows::lottery_files::basis::Basis;
+use crate::workflows::lottery_files::comparison::DIFFERENCES;
+use crate::workflows::lottery_files::files::{Files, OPEN_RECEIPTS};
+use crate::workflows::lottery_files::kept_lists::RegisteredList;
+use crate::workflows::lottery_files::list::List;
 
 /// A step with a list of applicants.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -9,9 +9,9 @@ use cairn_proto::v1;
 
 use super::roles::Roles;
 use crate::error::DeskError;
-use crate::pages::lottery_files::files::{Files, RELAY};
 use crate::store::folder::{self, Settings};
 use crate::store::keys::Key;
+use crate::workflows::lottery_files::files::{Files, RELAY};
 
 /// The relay for public beacons, unless the office names another one.
 const DEFAULT_RELAY: &str = "https://api.drand.sh";

@@ -31,10 +31,10 @@ use super::public_list::{Choice, Preview};
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::job_runner::Job;
-use crate::pages::lottery::jobs::export_job_key;
-use crate::pages::lottery_files::basis::Basis;
-use crate::pages::lottery_files::files::{Files, RECEIPTS};
 use crate::store::folder::{self, file_error};
+use crate::workflows::lottery::jobs::export_job_key;
+use crate::workflows::lottery_files::basis::Basis;
+use crate::workflows::lottery_files::files::{Files, RECEIPTS};
 
 /// The most lines of a list that also gets a page to print: 500 sheets of paper.
 const MAX_PRINTED: usize = 20_000;

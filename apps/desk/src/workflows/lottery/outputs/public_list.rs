@@ -13,11 +13,11 @@ use serde::{Deserialize, Serialize};
 
 use super::output::{Output, Sources};
 use crate::error::DeskError;
-use crate::pages::lottery_files::files::Files;
-use crate::pages::lottery_files::list::List;
 use crate::ui::form::Form;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{form, untrusted, untrusted_str};
+use crate::workflows::lottery_files::files::Files;
+use crate::workflows::lottery_files::list::List;
 
 /// The columns of the list that was made last.
 const KEPT: &str = "public-columns.json";

@@ -13,9 +13,9 @@ use cairn_lists::table::ListSource;
 use cairn_office::code::renew::{self, Renew};
 use cairn_proto::v1::CodeStatus;
 
-use super::people;
 use crate::error::DeskError;
 use crate::job_runner::Job;
+use crate::pages::codes::people;
 use crate::store::folder::{self, file_error};
 use crate::ui::messages::Messages;
 

@@ -17,14 +17,14 @@ use cairn_office::lottery::tag;
 use super::Context;
 use crate::error::DeskError;
 use crate::exchange;
-use crate::pages::lottery_files::basis::Basis;
-use crate::pages::lottery_files::comparison::Comparison;
-use crate::pages::lottery_files::files::{
+use crate::ui::messages::Messages;
+use crate::workflows::lottery_files::basis::Basis;
+use crate::workflows::lottery_files::comparison::Comparison;
+use crate::workflows::lottery_files::files::{
     Files, INNER, OPEN_RECEIPTS, OUTER, RECEIPTS, RECEIVED, RETURNED,
 };
-use crate::pages::lottery_files::kept_lists::RegisteredList;
-use crate::pages::lottery_files::list::List;
-use crate::ui::messages::Messages;
+use crate::workflows::lottery_files::kept_lists::RegisteredList;
+use crate::workflows::lottery_files::list::List;
 
 impl Context<'_> {
     pub(super) async fn check(&self, lottery: &Proven) -> Result<Bilingual, DeskError> {

@@ -8,15 +8,16 @@
 use cairn_client::failure::Failure;
 use serde::Deserialize;
 
-use super::{jobs, outputs};
+use super::jobs;
+use super::outputs;
 use crate::desk::Desk;
-use crate::pages::lottery_files::comparison::DIFFERENCES;
-use crate::pages::lottery_files::files::Files;
-use crate::pages::lottery_files::kept_lists::OF_PENDING;
-use crate::pages::lottery_files::list::List;
 use crate::store::documents;
 use crate::store::folder::Upload;
 use crate::store::inputs::Inputs;
+use crate::workflows::lottery_files::comparison::DIFFERENCES;
+use crate::workflows::lottery_files::files::Files;
+use crate::workflows::lottery_files::kept_lists::OF_PENDING;
+use crate::workflows::lottery_files::list::List;
 
 const LIST: &str = "list";
 const ABOUT: &str = "list.json";

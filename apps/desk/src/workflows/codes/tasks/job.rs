@@ -24,10 +24,10 @@ use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::exchange;
 use crate::job_runner::Job;
-use crate::pages::codes::renewal_job;
 use crate::store::draft_store::{self, StoredDraft};
 use crate::store::folder::Folder;
 use crate::store::keys::Passphrases;
+use crate::workflows::codes::renewal_job;
 
 /// Begins or continues a task.
 pub async fn start(

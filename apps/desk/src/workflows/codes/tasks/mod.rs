@@ -27,6 +27,8 @@ use cairn_office::code::list_checks::IssueRecord;
 use cairn_proto::v1::{CodeStatus, Role};
 use serde::{Deserialize, Serialize};
 
+pub use self::job::start;
+pub use self::order::{FollowUp, InEffect, NewStatus, Origin, Reviewed};
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::store::draft_store::{Answers, StoredDraft};
@@ -36,8 +38,6 @@ use crate::store::list_encoding::StoredEncoding;
 use crate::ui::form::Form;
 use crate::ui::messages::Messages;
 use crate::ui::widgets;
-pub use job::start;
-pub use order::{FollowUp, InEffect, NewStatus, Origin, Reviewed};
 
 /// The file with the codes that were found for the people of the list, and their lines. For an issue, they are those of
 /// the people who are left out.

@@ -6,11 +6,11 @@ use cairn_office::lottery::announce::lists::Kind;
 use cairn_proto::v1;
 
 use crate::desk::Desk;
-use crate::pages::lottery_files::basis::Basis;
-use crate::pages::lottery_files::files::{Files, RECEIPTS};
-use crate::pages::lottery_files::kept_lists::RegisteredList;
 use crate::store::inputs::Inputs;
 use crate::ui::messages::Messages;
+use crate::workflows::lottery_files::basis::Basis;
+use crate::workflows::lottery_files::files::{Files, RECEIPTS};
+use crate::workflows::lottery_files::kept_lists::RegisteredList;
 
 /// What the job of the messages found, for the page.
 pub const SMS_SUMMARY: &str = "sms.json";

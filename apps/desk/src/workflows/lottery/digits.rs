@@ -10,13 +10,13 @@ use cairn_office::lottery::dice::{self, Digits};
 use cairn_proto::v1;
 use serde::{Deserialize, Serialize};
 
-use super::typed;
 use crate::desk::Desk;
 use crate::error::{AtField as _, DeskError};
-use crate::pages::lottery_files::basis::Basis;
-use crate::pages::lottery_files::files::Files;
+use crate::pages::lottery::typed;
 use crate::store::documents;
 use crate::ui::form::Form;
+use crate::workflows::lottery_files::basis::Basis;
+use crate::workflows::lottery_files::files::Files;
 
 /// The file that keeps them.
 const ENTERED: &str = "digits.json";
