@@ -10,12 +10,13 @@ use cairn_client::session::Session;
 use cairn_ledger::hash::Hash;
 
 use super::inbox;
+use super::lottery::overview;
 use super::lottery::view::View;
-use super::lottery::{adopt_tags, overview};
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
 use crate::exchange;
 use crate::ui::widgets::Tab;
+use crate::workflows::lottery::tags::adopt_tags;
 
 /// One lottery.
 pub async fn show(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Response {

@@ -15,6 +15,7 @@ use cairn_office::code::order::overlap::Term;
 use cairn_proto::v1::{self, CodeStatus};
 use maud::{Markup, html};
 
+use super::answers;
 use super::{appeals, follow_ups, forms, orders, people};
 use crate::cases::Case;
 use crate::desk::Desk;
@@ -137,11 +138,11 @@ pub async fn start(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
     let mut new = match other_order(&case, &mandate.unwrap_or_default()) {
         _ if form.is_set("status") => {
             forms::check_duration(desk, form).await?;
-            NewStatus::of(&desk.folder, form)?
+            answers::new_status(&desk.folder, form)?
         }
         Some(other) => {
             let grounds = follow_ups::grounds(&session, &work, other.order).await?;
-            NewStatus::restoring(&desk.folder, form, other.term, &grounds)?
+            answers::restored_status(&desk.folder, form, other.term, &grounds)?
         }
         None => return Err(work.not_due()),
     };

@@ -13,6 +13,7 @@ use cairn_office::code::order::overlap::{Overlap, Term};
 use cairn_proto::v1::{self, CodeStatus};
 use maud::{Markup, html};
 
+use super::answers;
 use super::{Urgency, forms, orders, people};
 use crate::cases::Case;
 use crate::desk::Desk;
@@ -245,7 +246,7 @@ pub async fn give(desk: &Arc<Desk>, form: &Form, urgency: Urgency) -> Result<(),
         .offer(&session, &work, &mandate.unwrap_or_default())
         .await?;
     let offer = offer.ok_or_else(|| work.not_due())?;
-    let new = NewStatus::restoring(&desk.folder, form, offer.term, &offer.grounds)?;
+    let new = answers::restored_status(&desk.folder, form, offer.term, &offer.grounds)?;
     orders::for_cases(desk, form, region, new, &follow_up.people).await
 }
 

@@ -16,6 +16,7 @@ use cairn_office::code::people_list::PeopleList;
 use cairn_proto::v1::{self, EntryKind};
 use maud::{Markup, html};
 
+use super::answers;
 use super::{forms, lists, people, questions};
 use crate::desk::Desk;
 use crate::error::DeskError;
@@ -27,6 +28,7 @@ use crate::ui::form::{Form, ListField};
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{fact, notice, untrusted};
 use crate::workflows::codes::latecomers::{self, Awaited};
+use crate::workflows::codes::list_file;
 use crate::workflows::codes::tasks::{self, NewCodes, Task};
 
 /// The field of the list.
@@ -70,7 +72,7 @@ pub async fn issue(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
     let list = list.as_ref();
     let body = v1::CodeIssue {
         region: form.text("region").to_owned(),
-        valid_until_ms: tasks::after_days(form, new.days),
+        valid_until_ms: answers::after_days(form, new.days),
         ..Default::default()
     };
     let authority = tasks::authority(desk, &session).await?;
@@ -96,7 +98,7 @@ pub async fn issue(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
         proposal.beside_body = format!("{:?}{}", holders.left_out, holders.awaited.len());
     }
     let passphrases = confirmed(desk, &session, form, proposal).await?;
-    let (is_empty, mut task) = (new.count == 0, Task::new(&desk.folder, form, list)?);
+    let (is_empty, mut task) = (new.count == 0, answers::new_task(&desk.folder, form, list)?);
     task.issue = Some(new);
     holders.keep(desk, &mut task)?;
     if is_empty {
@@ -259,7 +261,7 @@ impl Holders {
         let expired = Vec::from_iter(self.expired().map(|it| (it.listed, Vec::new())));
         if !expired.is_empty() {
             let path = task.held_back_file(folder);
-            let content = people::file(&list, &[], &expired);
+            let content = list_file::content(&list, &[], &expired);
             folder::write(&path, &content.map_err(|error| file_error(&path, &error))?)?;
         }
         Ok(())

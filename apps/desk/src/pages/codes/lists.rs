@@ -8,6 +8,7 @@ use cairn_office::code::list_checks::IssueRecord;
 use cairn_office::code::people_list::{self, Matched, PeopleList};
 use maud::{Markup, html};
 
+use super::answers;
 use super::{people, questions};
 use crate::cases::Code;
 use crate::desk::Desk;
@@ -98,7 +99,7 @@ impl<'a> Chosen<'a> {
     pub fn task(&self, folder: &Folder) -> Result<Task, DeskError> {
         let unknown = &self.matched.unknown;
         let names = people::first_names(&self.file.as_decided(), unknown);
-        let mut task = Task::new(folder, self.form, Some(&self.file))?;
+        let mut task = answers::new_task(folder, self.form, Some(&self.file))?;
         task.not_found = (unknown.len(), names);
         task.column = self.form.text("column").to_owned();
         if self.matched.found > 0 || !unknown.is_empty() {

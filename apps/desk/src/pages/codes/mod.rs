@@ -2,7 +2,7 @@
 //! decide them, and each authority sees its own acts.
 //!
 //! - `task_list`: the tasks that issue codes or give orders.
-//! - `forms`: the forms of an authority, which offer what its mandates allow.
+//! - `forms`: the forms of an authority, which offer what its mandates allow. `answers` reads them.
 //! - `lists`: the codes of the people in a list. `questions`: what else the list says about them. `people`: their names.
 //! - `look_up`: the codes of one person, with a pass and a sheet to print.
 //! - `issuing`: the review of new codes. `handouts`: their file, links and sheets.
@@ -12,6 +12,7 @@
 //! - `check_in`: a station's page.
 //! - `appeals`: filing and deciding. `corrections`: what the authority does after a granted appeal.
 
+mod answers;
 mod appeals;
 mod check_in;
 mod corrections;
@@ -23,7 +24,7 @@ mod issuing;
 mod lists;
 mod look_up;
 mod orders;
-pub mod people;
+mod people;
 mod questions;
 mod renewals;
 mod selection;
@@ -196,17 +197,6 @@ pub async fn regions(session: &Session, offices: &[Office]) -> Result<BTreeSet<S
         regions.extend(mandates.into_iter().map(|mandate| mandate.region));
     }
     Ok(regions)
-}
-
-/// Drops the unfinished order with this draft, if there is one.
-pub fn forget_order(desk: &Desk, draft: &Hash) -> Result<(), DeskError> {
-    for task in Task::all(&desk.folder) {
-        if task.draft == draft.to_string() && !task.is_done() {
-            desk.jobs.ensure_idle(&task.job_key())?;
-            task.remove(&desk.folder)?;
-        }
-    }
-    Ok(())
 }
 
 /// What waits for this office: orders to go on with, codes to correct, and appeals to decide.

@@ -17,6 +17,7 @@ use cairn_office::code::order::present_ms;
 use cairn_proto::v1::{self, CodeStatus, EntryKind};
 use maud::html;
 
+use super::answers;
 use super::selection::{Circumstances, Selection};
 use super::{forms, lists, people};
 use crate::cases::{Case, Code};
@@ -74,7 +75,7 @@ pub async fn give(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
     forms::check_duration(desk, form).await?;
     forms::check_texts(form)?;
     let chosen = lists::Chosen::of(desk, form).await?;
-    let new = NewStatus::of(&desk.folder, form)?;
+    let new = answers::new_status(&desk.folder, form)?;
     // A restriction also holds for those who get their code later.
     if new.status == i32::from(CodeStatus::Green) {
         chosen.expect_codes()?;
@@ -112,7 +113,7 @@ pub async fn for_cases(
         may_ease: !new.corrects.is_empty(),
     };
     let confirmed = review(desk, form, subject).await?;
-    let mut task = Task::new(&desk.folder, form, Some(&file))?;
+    let mut task = answers::new_task(&desk.folder, form, Some(&file))?;
     (task.order, task.region) = (Some(new), region.to_owned());
     confirmed.start(desk, task).await
 }
@@ -176,7 +177,7 @@ async fn review(desk: &Desk, form: &Form, subject: Subject<'_>) -> Result<Confir
     }
     let mut body = order.order.clone();
     if let Some(days) = order.lapses_days {
-        body.lapses_at_ms = tasks::after_days(form, days);
+        body.lapses_at_ms = answers::after_days(form, days);
     }
     let work = Work::without_cases(desk, &session).await?;
     let circumstances = Circumstances {

@@ -18,6 +18,7 @@ use cairn_office::code::renew;
 use cairn_proto::v1::{self, EntryKind};
 use maud::{Markup, html};
 
+use super::answers;
 use super::{Urgency, forms, lists, people};
 use crate::cases::{Case, Code};
 use crate::desk::{Desk, Reply};
@@ -114,7 +115,7 @@ pub async fn for_people(
     )
     .await?;
     let list = lists::of_people(&desk.folder, people)?;
-    let mut task = Task::new(&desk.folder, form, Some(&list))?;
+    let mut task = answers::new_task(&desk.folder, form, Some(&list))?;
     region.clone_into(&mut task.region);
     task.renew_until_ms = Some(until_ms);
     tasks::start(desk, task, passphrases).await

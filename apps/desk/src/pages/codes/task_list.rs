@@ -17,6 +17,7 @@ use crate::pages::review;
 use crate::store::folder::file_error;
 use crate::store::keys::Author;
 use crate::ui::widgets::{self, Tab, fact, notice, passphrase, time, untrusted};
+use crate::workflows::codes::list_file;
 use crate::workflows::codes::tasks::{ApprovalStage, Task};
 
 /// The tasks that are not done, the newest first.
@@ -118,8 +119,8 @@ pub async fn left_out_file(State(desk): State<Arc<Desk>>, Path(id): Path<String>
         codes
             .retain(|it| task.is_issue() || task.reviewed.left_out.contains(&hex::encode(it.code)));
         let rows = Vec::from_iter(codes.into_iter().map(|it| (it, Vec::new())));
-        let content =
-            people::file(&list, &[], &rows).map_err(|error| file_error(&list.path, &error))?;
+        let content = list_file::content(&list, &[], &rows)
+            .map_err(|error| file_error(&list.path, &error))?;
         let name = format!("left-out-{}.csv", task.region);
         Ok(Reply::File(name, "text/csv; charset=utf-8", content))
     };

@@ -18,13 +18,14 @@ use super::description;
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
 use crate::exchange::{self, DraftStatus, OpenDraft, credentials};
-use crate::pages::codes;
 use crate::pages::review::{self, Review};
 use crate::store::draft_store::{self, StoredDraft, update_meta};
-use crate::store::keys;
+use crate::store::keys::{self, Passphrases};
 use crate::ui::form::{Form, Sent};
 use crate::ui::messages::Messages;
 use crate::ui::widgets::Tab;
+use crate::workflows::codes::tasks;
+use crate::workflows::drafts::{read_unless_withdrawn, refuse, remove, renew, signer};
 use crate::workflows::lottery::lock;
 
 /// Takes an action, and leads to the page that the field `back` names, or else to the draft.
@@ -57,8 +58,7 @@ pub async fn handle(
             }
             "refuse" => refuse(&desk, &session, item, form.text("reason")).await?,
             "read-replaced" => {
-                let passphrases = form.passphrases().reviewed();
-                review::read_replaced(&desk, &session, &item.entry, &passphrases).await?
+                review::read_replaced(&desk, &session, &item.entry, &passphrases(&form)).await?
             }
             "reconsider" => {
                 let author = drafts::envelope(&item.entry)?.author;
@@ -75,7 +75,12 @@ pub async fn handle(
                 exchange::refresh(&desk, &session).await;
                 return Ok(Reply::Redirect(page));
             }
-            "renew" => next = format!("/draft/{}", renew(&desk, &session, &id, &form).await?),
+            "renew" => {
+                next = format!(
+                    "/draft/{}",
+                    renew(&desk, &session, &id, &passphrases(&form)).await?
+                )
+            }
             "remove" => {
                 remove(&desk, &session, item).await?;
                 "/".clone_into(&mut next);
@@ -101,36 +106,16 @@ pub async fn unlock(State(desk): State<Arc<Desk>>, sent: Sent) -> Response {
         let form = desk.form(sent).await?;
         let session = desk.session().await?;
         let public = hex::decode(form.text("key")).unwrap_or_default();
-        let signer = signer(&desk, &public, &form)?;
+        let signer = signer(&desk, &public, &passphrases(&form))?;
         credentials::delegate(&desk, &session.chain.id, &*signer)?;
         Ok(Reply::Redirect("/".to_owned()))
     };
     desk.respond(Tab::Inbox, reply).await
 }
 
-/// The key for a form of the inbox. A draft has its buttons only below its review, and a delegation is no entry.
-fn signer(desk: &Desk, public: &[u8], form: &Form) -> Result<Box<dyn Signer>, DeskError> {
-    let keys = desk.keys();
-    let key = keys.with(Purpose::Author, public);
-    let key =
-        key.ok_or_else(|| DeskError::message("找不到这个密钥。", "This key is not there."))?;
-    key.signer(&form.passphrases().reviewed())
-}
-
-/// Reads a draft after the newest messages about it. Fails if its author has withdrawn it.
-async fn read_unless_withdrawn(
-    desk: &Desk,
-    session: &Session,
-    id: &Hash,
-) -> Result<StoredDraft, DeskError> {
-    exchange::refresh(desk, session).await;
-    let item = StoredDraft::read(&desk.folder, id)?;
-    if item.meta.is_withdrawn {
-        return Err(DeskError::Message(Messages::both(
-            Messages::draft_was_withdrawn,
-        )));
-    }
-    Ok(item)
+/// The passphrases in a form of the inbox. A draft has its buttons only below its review, and a delegation is no entry.
+fn passphrases(form: &Form) -> Passphrases {
+    form.passphrases().reviewed()
 }
 
 /// Signs what the page has shown: the address has its id, which covers all of its content. Submits it, if
@@ -160,7 +145,7 @@ async fn sign(desk: &Desk, session: &Session, id: &Hash, form: &Form) -> Result<
     let signer = signer(
         desk,
         &hex::decode(form.text("key")).unwrap_or_default(),
-        form,
+        &passphrases(form),
     )?;
     clock::check_now(session).await?;
     let entry = approvals::add(
@@ -186,49 +171,6 @@ async fn sign(desk: &Desk, session: &Session, id: &Hash, form: &Form) -> Result<
     }
 }
 
-async fn refuse(
-    desk: &Desk,
-    session: &Session,
-    item: StoredDraft,
-    reason: &str,
-) -> Result<(), DeskError> {
-    if reason.is_empty() || reason.len() > MAX_REASON_BYTES {
-        return Err(DeskError::message(
-            "请写明原因，最多 600 字。",
-            "Give a reason, in at most 300 words.",
-        ));
-    }
-    let own = keys::authors(session, &desk.keys()).await?;
-    let awaited = match DraftStatus::of(desk, session, &own, &item).await? {
-        DraftStatus::AwaitsUs(author, _) => Some(hex::encode(author.id)),
-        _ => None,
-    };
-    let refused = exchange::decide(desk, &item.id, |meta| {
-        reason.clone_into(&mut meta.refused);
-        if let Some(author) = awaited {
-            meta.refused_by = author;
-        }
-    });
-    refused.await
-}
-
-/// Withdraws the office's own draft if others have it, and else removes it from this desk.
-async fn remove(desk: &Desk, session: &Session, item: StoredDraft) -> Result<(), DeskError> {
-    let own = keys::authors(session, &desk.keys()).await?;
-    let draft = OpenDraft::of(desk, session, &own, item).await?;
-    match (&draft.status, &draft.own_key) {
-        (DraftStatus::Recorded(_), _) => Err(DeskError::message(
-            "这份草稿已经记入账本，不能撤回。",
-            "This draft is recorded already, and cannot be withdrawn.",
-        )),
-        (DraftStatus::Withdrawn, Some(_)) => Ok(()),
-        (status, Some(_)) if draft.meta.is_shared && !status.is_final() => {
-            exchange::decide(desk, &draft.id, |meta| meta.is_withdrawn = true).await
-        }
-        _ => Ok(draft_store::remove(&desk.folder, &draft.id)?),
-    }
-}
-
 /// Withdraws the office's own draft, and returns the address of its form with the earlier answers.
 async fn edit(desk: &Desk, session: &Session, item: StoredDraft) -> Result<String, DeskError> {
     let own = keys::authors(session, &desk.keys()).await?;
@@ -248,30 +190,10 @@ async fn edit(desk: &Desk, session: &Session, item: StoredDraft) -> Result<Strin
     else {
         return Ok(format!("/lotteries/new?edit={id}"));
     };
-    codes::forget_order(desk, &id)?;
+    tasks::forget_order(desk, &id)?;
     let page = match answers.address.rsplit_once('/') {
         Some((page, _)) if page == "/codes" || page.starts_with("/lottery/") => page,
         _ => &answers.address,
     };
     Ok(format!("{page}?answers={id}"))
-}
-
-/// Writes an expired draft anew. Returns the new one's id.
-async fn renew(desk: &Desk, session: &Session, id: &Hash, form: &Form) -> Result<Hash, DeskError> {
-    let _renewing = desk.renewing.lock().await;
-    let item = StoredDraft::read(&desk.folder, id)?;
-    if !item.meta.renewed_as.is_empty() {
-        return parse_id(&item.meta.renewed_as);
-    }
-    let signer = signer(desk, &drafts::envelope(&item.entry)?.author, form)?;
-    let entry = cairn_office::inbox::renew(session, &item.entry, &*signer).await?;
-    let renewed = draft_store::save(&desk.folder, &session.chain.id, entry, &item.meta.file)?;
-    update_meta(&desk.folder, &renewed, |meta| {
-        (meta.note, meta.answers) = (item.meta.note, item.meta.answers)
-    })?;
-    update_meta(&desk.folder, id, |meta| {
-        meta.renewed_as = renewed.to_string()
-    })?;
-    exchange::send(desk, session, &*signer).await;
-    Ok(renewed)
 }

@@ -25,6 +25,7 @@ use crate::store::folder::{self, Upload};
 use crate::store::offices::{self, CardFile};
 use crate::ui::form::Sent;
 use crate::ui::widgets::{Tab, notice, untrusted, untrusted_str};
+use crate::workflows::lottery::tags::receive_tags;
 
 /// No draft is longer, in bytes: the largest entry, as text.
 const MAX_DRAFT: u64 = 5 << 20;
@@ -124,7 +125,7 @@ pub async fn confirmations(
 /// Puts a file where it belongs.
 async fn store_upload(desk: &Desk, file: &Upload) -> Result<Added, DeskError> {
     if let Some(tags) = tag_files::announced(&file.path) {
-        lottery::receive_tags(desk, &tags, file)?;
+        receive_tags(desk, &tags, file)?;
         return Ok(Added::Tags(tags.lottery_id));
     }
     let is_short = std::fs::metadata(&file.path).is_ok_and(|meta| meta.len() <= MAX_DRAFT);

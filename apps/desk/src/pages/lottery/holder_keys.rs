@@ -12,6 +12,7 @@ use crate::error::DeskError;
 use crate::store::folder::Upload;
 use crate::ui::form::Form;
 use crate::ui::widgets::form;
+use crate::workflows::lottery::holder_keys::may_delete;
 use crate::workflows::lottery::jobs::export_job_key;
 use crate::workflows::lottery::outputs;
 use crate::workflows::lottery_files::files::{Files, RECEIPTS};
@@ -36,29 +37,4 @@ pub fn panel(view: &View<'_>) -> Option<Panel> {
     };
     let panel = if is_due { Panel::task } else { Panel::status };
     Some(panel(msg.delete_holder_keys(), body))
-}
-
-/// Removes the keys from the receipts, and deletes the files that were made with them.
-pub fn delete(desk: &Desk, lottery: &Proven, form: &Form) -> Result<(), DeskError> {
-    let files = Files::of(desk, &lottery.id)?;
-    let are_handed_out = outputs::are_receipts_made(desk, lottery) && form.is_set("handed-out");
-    if !may_delete(lottery) || !are_handed_out {
-        return Err(DeskError::message(
-            "结果确认、凭证发完之后，才能删除领取密钥。",
-            "The keys can be deleted once the result is certified and the receipts are handed out.",
-        ));
-    }
-    desk.jobs.ensure_idle(&export_job_key(&lottery.id))?;
-    // These first: the panel stays until all is gone.
-    outputs::remove_secrets(&files)?;
-    // Windows cannot replace a file that is being read.
-    let copy = Upload::new(String::new(), files.path("receipts-without-keys.csv"));
-    receipts::without_secrets(&lottery.id, &files.path(RECEIPTS), &copy.path)
-        .map_err(ReceiptsError::failure)?;
-    Ok(files.move_in(&copy, RECEIPTS)?)
-}
-
-/// Until the certificate, a void can open the list again, and registering needs the keys.
-fn may_delete(lottery: &Proven) -> bool {
-    lottery.state.stage() == LotteryStage::Certified
 }

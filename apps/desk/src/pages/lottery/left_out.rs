@@ -14,6 +14,7 @@ use super::list_forms::{
 use super::view::{Panel, View};
 use crate::error::DeskError;
 use crate::ui::widgets::{contact, fact, notice, untrusted, untrusted_str};
+use crate::workflows::lottery::list_steps::{agrees, can_restore, lacks_registered_list};
 use crate::workflows::lottery_files::files::{Files, RECEIPTS};
 use crate::workflows::lottery_files::kept_lists::RegisteredList;
 use crate::workflows::lottery_files::list::{Added, List};
@@ -52,23 +53,6 @@ pub async fn panel(view: &View<'_>) -> Result<Option<Panel>, DeskError> {
         @if is_lost { (another_list(view)) }
     };
     Ok(Some(Panel::task(msg.list_was_left_out(), body)))
-}
-
-/// Whether this desk has registered people, and no longer has their list.
-pub fn lacks_registered_list(files: &Files) -> bool {
-    files.has(RECEIPTS) && RegisteredList::usable(files).is_none()
-}
-
-/// Whether the pending list can take the place of a registered list that is lost.
-pub fn can_restore(files: &Files, list: &List, lottery: &Proven) -> bool {
-    lacks_registered_list(files) && agrees(list, lottery)
-}
-
-/// Whether the list has exactly the people who take part.
-fn agrees(list: &List, lottery: &Proven) -> bool {
-    list.is_valid()
-        && list.checked_after == lottery.state.corrections.len()
-        && list.added.as_ref().is_some_and(|added| added.count == 0)
 }
 
 /// Who is only in the list, who is only on the ledger, and what can be done.

@@ -5,6 +5,7 @@ use cairn_client::text::count;
 use cairn_ledger::apps::lottery::rows::number_of;
 use maud::{Markup, html};
 
+use super::list_notes;
 use super::view::{Panel, View};
 use crate::error::DeskError;
 use crate::exchange;
@@ -51,7 +52,7 @@ pub fn columns(view: &View<'_>, list: &List) -> Markup {
     let was_checked = list.was_checked();
     html! {
         p { strong { (untrusted(&list.name)) } }
-        (list.decisions(msg))
+        (list_notes::decisions(msg, list))
         (field(&msg.identity_column(), &msg.identity_hint(), &html! {
             select name="identity" { (options(&list.identity)) }
         }))

@@ -5,7 +5,8 @@
 //!   choices, with hearings.
 //! - `counter`: where a shop redeems prizes. `holder_keys`: the registrar deletes the keys for that.
 //! - `next`: the panels about what happens now, which come from `registration`, `notary`, `left_out`, `seed`,
-//!   `disputes` and `hall`. `list_forms` has what the first three share. `tasks` lists those that wait for the office.
+//!   `disputes` and `hall`. `list_forms` and `list_notes` have what the first three share. `tasks` lists those that
+//!   wait for the office.
 //! - `view`: what all of these are built from. `messages` has their texts.
 //! - `steps`, `drafts`: what a submitted form does. `typed` reads its fields.
 //! - `outputs`: lists, secret receipts and reports for people.
@@ -16,8 +17,9 @@ mod disputes;
 mod drafts;
 mod hall;
 mod holder_keys;
-pub mod left_out;
+mod left_out;
 mod list_forms;
+mod list_notes;
 mod messages;
 mod next;
 mod notary;
@@ -30,8 +32,8 @@ mod rules_mistakes;
 mod seed;
 pub mod steps;
 mod tasks;
-pub mod typed;
+mod typed;
 pub mod view;
 mod winners;
 
-pub use tasks::{adopt_tags, receive_tags, tasks};
+pub use tasks::tasks;

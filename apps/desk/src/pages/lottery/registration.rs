@@ -11,6 +11,7 @@ use super::list_forms::{
     another_list, choose_list, columns_form, contradictions, discard, file_address, hand_over,
     lacks_tag_key, problems,
 };
+use super::list_notes;
 use super::notary;
 use super::view::{Panel, View};
 use crate::error::DeskError;
@@ -47,7 +48,7 @@ async fn for_registrar(view: &View<'_>, registrar: &Author) -> Result<Panel, Des
     let state = &view.lottery.state;
     if let Some(list) = List::pending(&view.files) {
         let panel = pending_list(view, registrar, &list).await?;
-        let withdrawal = lock::withdrawal(view.desk, &view.lottery.id);
+        let withdrawal = withdrawal(view);
         return Ok(panel.between(&withdrawal, &discard(view, &list)));
     }
     let Some(registered) = RegisteredList::usable(&view.files) else {
@@ -127,7 +128,7 @@ async fn valid_list(view: &View<'_>, registrar: &Author, list: &List) -> Result<
     let around = |step: Markup| {
         html! {
             p { strong { (untrusted(&list.name)) } (msg.colon()) (view.counted(list.people)) }
-            (list.notes(msg))
+            (list_notes::notes(msg, list))
             @if rules.tiers.len() > 1 {
                 (facts(&tiers.clone().map(|(tier, people)| (tier.name.clone(), html! { (count(*people)) })).collect::<Vec<_>>()))
             }
@@ -177,4 +178,17 @@ async fn ways_on(view: &View<'_>, list: &List) -> Result<Markup, DeskError> {
         } @else { p { (msg.rows_cannot_be_removed()) } }
     };
     Ok(notice("no", &body))
+}
+
+/// Says that a lock which could still be signed is withdrawn, and whether the notary was told.
+fn withdrawal(view: &View<'_>) -> Markup {
+    let msg = view.msg;
+    html! {
+        @if let Some(is_delivered) = lock::is_withdrawal_delivered(view.desk, &view.lottery.id) {
+            (notice("care", &html! {
+                p { (fact("lock_withdrawn", is_delivered, &html! { (msg.lock_is_withdrawn()) })) }
+                @if !is_delivered { p { strong { (msg.withdrawal_is_not_delivered()) } } }
+            }))
+        }
+    }
 }

@@ -14,8 +14,7 @@ use cairn_office::lottery::row_name::serials_in;
 use cairn_proto::v1::{self, EntryKind};
 
 use super::drafts::{DraftStep, draft};
-use super::holder_keys;
-use super::typed::numbers;
+use super::typed::{self, numbers};
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::{AtField as _, DeskError};
 use crate::pages::review::{self, Proposal};
@@ -25,16 +24,18 @@ use crate::ui::form::{Form, Sent};
 use crate::ui::widgets::Tab;
 use crate::workflows::lottery::beacon::save_relay;
 use crate::workflows::lottery::digits::Entered;
+use crate::workflows::lottery::holder_keys;
 use crate::workflows::lottery::jobs::{self, JobKind, job_key, waiting_job_key};
 use crate::workflows::lottery::list_steps::{self, ListStep};
 use crate::workflows::lottery::roles::Roles;
 use crate::workflows::lottery_files::files::{Files, ROUND};
+use cairn_office::lottery::dice::Digits;
 
 /// A step, as the last part of its address names it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Step {
     Draft(DraftStep),
-    List(ListStep),
+    List(ListAction),
     Job(JobStep),
     /// Keeps digits for their review.
     Digits,
@@ -42,6 +43,19 @@ enum Step {
     DeleteKeys,
     /// Stops a job that only waits.
     Stop,
+}
+
+/// Steps that become the [`ListStep`] of the same name.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum ListAction {
+    Upload,
+    Columns,
+    Confirm,
+    Recheck,
+    Discard,
+    Restore,
+    UploadCompared,
+    Compare,
 }
 
 /// Steps that start the [`JobKind`] of the same name.
@@ -71,11 +85,11 @@ impl FromStr for Step {
             "rule" => Step::Draft(DraftStep::Rule),
             "void" => Step::Draft(DraftStep::Void),
             "digits" => Step::Digits,
-            "list" => Step::List(ListStep::Upload),
-            "columns" => Step::List(ListStep::Columns),
-            "confirm" => Step::List(ListStep::Confirm),
-            "compared" => Step::List(ListStep::UploadCompared),
-            "compare" => Step::List(ListStep::Compare),
+            "list" => Step::List(ListAction::Upload),
+            "columns" => Step::List(ListAction::Columns),
+            "confirm" => Step::List(ListAction::Confirm),
+            "compared" => Step::List(ListAction::UploadCompared),
+            "compare" => Step::List(ListAction::Compare),
             "tags" => Step::Job(JobStep::Tags),
             "blind" => Step::Job(JobStep::Blind),
             "register" => Step::Job(JobStep::Register),
@@ -87,9 +101,9 @@ impl FromStr for Step {
             "publish" => Step::Job(JobStep::Publish),
             "certify" => Step::Job(JobStep::Certify),
             "delete-keys" => Step::DeleteKeys,
-            "recheck" => Step::List(ListStep::Recheck),
-            "discard" => Step::List(ListStep::Discard),
-            "restore" => Step::List(ListStep::Restore),
+            "recheck" => Step::List(ListAction::Recheck),
+            "discard" => Step::List(ListAction::Discard),
+            "restore" => Step::List(ListAction::Restore),
             "stop" => Step::Stop,
             _ => return Err(DeskError::unknown_step()),
         })
@@ -112,12 +126,13 @@ pub async fn handle_step(
             }
             Step::Digits => {
                 let lottery = read(&desk, &id).await?;
-                Entered::of(&desk, &lottery, &form)?
+                entered_digits(&desk, &lottery, &form)?
                     .write(&Files::of(&desk, &id)?, &lottery.state)?;
                 desk.jobs.clear_outcome(&job_key(&id));
             }
-            Step::List(step) => {
-                if let Some(job) = list_steps::take(&desk, &id, step, &form).await? {
+            Step::List(action) => {
+                let step = list_step(action, &form)?;
+                if let Some(job) = list_steps::take(&desk, &id, step, form.passphrases()).await? {
                     job.wait_briefly().await;
                 }
             }
@@ -127,12 +142,39 @@ pub async fn handle_step(
                 start_job(&desk, id, kind, passphrases).await?;
                 desk.checks.close(&form);
             }
-            Step::DeleteKeys => holder_keys::delete(&desk, &read(&desk, &id).await?, &form)?,
+            Step::DeleteKeys => {
+                holder_keys::delete(&desk, &read(&desk, &id).await?, form.is_set("handed-out"))?
+            }
             Step::Stop => desk.jobs.stop(&waiting_job_key(&id)),
         }
         Ok(Reply::Redirect(format!("/lottery/{id}")))
     };
     desk.respond(Tab::Lotteries, reply).await
+}
+
+fn list_step(action: ListAction, form: &Form) -> Result<ListStep<'_>, DeskError> {
+    Ok(match action {
+        ListAction::Upload => ListStep::Upload(typed::applicants(form)?),
+        ListAction::Columns => ListStep::Columns(typed::columns(form)),
+        ListAction::Confirm => ListStep::Confirm,
+        ListAction::Recheck => ListStep::Recheck,
+        ListAction::Discard => ListStep::Discard(form.text("hash")),
+        ListAction::Restore => ListStep::Restore(form.text("hash")),
+        ListAction::UploadCompared => ListStep::UploadCompared {
+            list: typed::applicants(form)?,
+            receipts: form.file("receipts")?,
+        },
+        ListAction::Compare => ListStep::Compare(typed::columns(form)),
+    })
+}
+
+/// The digits in a form, if the rules would accept them.
+fn entered_digits(desk: &Desk, lottery: &Proven, form: &Form) -> Result<Entered, DeskError> {
+    let given = Digits {
+        digits: typed::digits(form.text("digits")).at("digits")?,
+        callers: numbers(form.text("callers")).at("callers")?,
+    };
+    Entered::new(desk, lottery, given, form.files("document").first())
 }
 
 async fn start_job(
@@ -197,12 +239,12 @@ async fn job_kind(
 ) -> Result<JobKind, DeskError> {
     Ok(match step {
         JobStep::Tags => {
-            list_steps::expect_ready_for_notary(&Files::of(desk, id)?, form)?;
+            list_steps::expect_ready_for_notary(&Files::of(desk, id)?, form.is_set("shared"))?;
             JobKind::Tags
         }
         JobStep::Blind => JobKind::Blind,
         JobStep::Register => JobKind::Register,
-        JobStep::Dice => JobKind::Dice(Entered::of(desk, &read(desk, id).await?, form)?),
+        JobStep::Dice => JobKind::Dice(entered_digits(desk, &read(desk, id).await?, form)?),
         JobStep::Contribute => JobKind::Contribute,
         JobStep::Object => {
             let rows = numbers(form.text("numbers")).at("numbers")?;

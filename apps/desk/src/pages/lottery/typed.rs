@@ -1,12 +1,16 @@
-//! Reads what people type into the forms of a lottery: numbers, digits and choices.
+//! Reads what people type into the forms of a lottery: numbers, digits, choices and lists.
 
 use cairn_ledger::apps::lottery::rows::RowName;
 use cairn_ledger::apps::spelling::narrow;
 use cairn_office::lottery::files::choices_file::Choice;
+use cairn_office::lottery::files::tag_files;
 use cairn_proto::v1::ChoiceResult;
 
 use crate::error::{AtField as _, DeskError};
-use crate::ui::form::Form;
+use crate::store::folder::Upload;
+use crate::ui::form::{Form, ListField};
+use crate::ui::messages::Messages;
+use crate::workflows::lottery_files::list::ColumnChoice;
 
 /// The choice of one winner, as a form describes it.
 pub fn choice(form: &Form) -> Result<Choice, DeskError> {
@@ -62,6 +66,37 @@ pub fn digits(typed: &str) -> Result<Vec<u8>, DeskError> {
     let digits: Option<Vec<u8>> = digits.collect();
     digits
         .ok_or_else(|| DeskError::message("数字只能是 0 到 9。", "Enter digits from 0 to 9 only."))
+}
+
+/// The list of applicants in a form.
+pub fn applicants(form: &Form) -> Result<&Upload, DeskError> {
+    let field = ListField::Applicants.name();
+    let upload = form.file(field)?;
+    if tag_files::announced(&upload.path).is_some() {
+        return Err(Messages::error(Messages::tags_are_no_list).at(field));
+    }
+    Ok(upload)
+}
+
+/// The choice of a list's columns in a form.
+pub fn columns(form: &Form) -> ColumnChoice {
+    let meanings = form
+        .all("value")
+        .iter()
+        .cloned()
+        .zip(form.all("means").iter().cloned());
+    ColumnChoice {
+        identity: form.text("identity").to_owned(),
+        tier: form.text("tier").to_owned(),
+        tickets: form.text("tickets").to_owned(),
+        tier_values: meanings.filter(|(_, tier)| !tier.is_empty()).collect(),
+        skipped: form
+            .all("skip")
+            .iter()
+            .filter_map(|line| line.parse().ok())
+            .collect(),
+        confirms_doubtful: form.is_set("confirm"),
+    }
 }
 
 #[cfg(test)]

@@ -13,9 +13,9 @@ use cairn_lists::table::ListSource;
 use cairn_office::code::renew::{self, Renew};
 use cairn_proto::v1::CodeStatus;
 
+use super::list_file;
 use crate::error::DeskError;
 use crate::job_runner::Job;
-use crate::pages::codes::people;
 use crate::store::folder::{self, file_error};
 use crate::ui::messages::Messages;
 
@@ -42,7 +42,7 @@ pub async fn run(
                 vec![it.status_key().to_owned(), day.unwrap_or_default()],
             )
         });
-        let content = people::file(&list, &["status", "renew_from"], &Vec::from_iter(rows));
+        let content = list_file::content(&list, &["status", "renew_from"], &Vec::from_iter(rows));
         let content = content.map_err(|error| file_error(held_back_file, &error))?;
         folder::write(held_back_file, &content)?;
     }

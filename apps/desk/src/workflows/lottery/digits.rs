@@ -12,9 +12,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::desk::Desk;
 use crate::error::{AtField as _, DeskError};
-use crate::pages::lottery::typed;
 use crate::store::documents;
-use crate::ui::form::Form;
+use crate::store::folder::Upload;
 use crate::workflows::lottery_files::basis::Basis;
 use crate::workflows::lottery_files::files::Files;
 
@@ -41,17 +40,18 @@ impl Entered {
         (is_current && entered.attempt == state.attempt).then_some(entered)
     }
 
-    /// What a form says, if the rules would accept it. Without a file, the recording is the one chosen before.
-    pub fn of(desk: &Desk, lottery: &Proven, form: &Form) -> Result<Entered, DeskError> {
-        let given = Digits {
-            digits: typed::digits(form.text("digits")).at("digits")?,
-            callers: typed::numbers(form.text("callers")).at("callers")?,
-        };
+    /// The `given` digits, if the rules would accept them. Without a file, the recording is the one chosen before.
+    pub fn new(
+        desk: &Desk,
+        lottery: &Proven,
+        given: Digits,
+        recording: Option<&Upload>,
+    ) -> Result<Entered, DeskError> {
         let wanted = u64::from(lottery.rules()?.representatives).min(taking_part(&lottery.state));
         let has_all_digits = given.digits.len() as u64 == wanted;
         dice::check(lottery, &given).at(if has_all_digits { "callers" } else { "digits" })?;
         let before = Entered::read(&Files::of(desk, &lottery.id)?, &lottery.state);
-        let recording = match (form.files("document").first(), before) {
+        let recording = match (recording, before) {
             (Some(file), _) => documents::save(&desk.folder, file).at("document")?.path,
             (None, Some(before)) => before.recording,
             (None, None) => return Err(DeskError::no_file().at("document")),

@@ -5,51 +5,55 @@ use std::sync::Arc;
 use cairn_audit::lottery::state::Proven;
 use cairn_client::session::Session;
 use cairn_ledger::hash::Hash;
-use cairn_office::lottery::files::tag_files;
-use cairn_proto::v1::LotteryStage;
+use cairn_proto::v1::{self, LotteryStage};
 
 use super::jobs::{self, JobKind, job_key};
 use super::lock;
 use crate::desk::Desk;
 use crate::error::{AtField as _, DeskError};
 use crate::job_runner::Job;
-use crate::pages::lottery::left_out;
 use crate::store::folder::Upload;
-use crate::ui::form::{Form, ListField};
+use crate::store::keys::Passphrases;
+use crate::ui::form::ListField;
 use crate::ui::messages::Messages;
 use crate::workflows::lottery_files::basis::Basis;
 use crate::workflows::lottery_files::comparison::DIFFERENCES;
-use crate::workflows::lottery_files::files::{Files, OPEN_RECEIPTS};
+use crate::workflows::lottery_files::files::{Files, OPEN_RECEIPTS, RECEIPTS};
 use crate::workflows::lottery_files::kept_lists::RegisteredList;
-use crate::workflows::lottery_files::list::List;
+use crate::workflows::lottery_files::list::{ColumnChoice, List};
 
 /// A step with a list of applicants.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum ListStep {
+#[derive(Debug)]
+pub enum ListStep<'a> {
     /// The registrar chooses a list, which becomes the pending one.
-    Upload,
+    Upload(&'a Upload),
     /// The registrar chooses the columns.
-    Columns,
+    Columns(ColumnChoice),
     /// The registrar confirms that doubtful lines are people.
     Confirm,
     /// The registrar checks the pending list again, after a further correction.
     Recheck,
-    /// The registrar deletes the pending list.
-    Discard,
-    /// The pending list, which agrees with the locked roster, replaces a registered list that is lost.
-    Restore,
+    /// The registrar deletes the pending list, which has this hash.
+    Discard(&'a str),
+    /// The pending list with this hash, which agrees with the locked roster, replaces a registered list that is lost.
+    Restore(&'a str),
     /// The notary chooses the registrar's list and receipts.
-    UploadCompared,
+    UploadCompared {
+        /// The registrar's list.
+        list: &'a Upload,
+        /// The receipts without secrets.
+        receipts: &'a Upload,
+    },
     /// The notary chooses the columns, and compares the rows.
-    Compare,
+    Compare(ColumnChoice),
 }
 
 /// Takes the step. Returns the job that reads the list, if enough is known about the list.
 pub async fn take(
     desk: &Arc<Desk>,
     id: &Hash,
-    step: ListStep,
-    form: &Form,
+    step: ListStep<'_>,
+    passphrases: Passphrases,
 ) -> Result<Option<Arc<Job>>, DeskError> {
     // No lock of the roster may be drafted while a list becomes pending.
     let _drafting = desk.drafting.lock().await;
@@ -61,7 +65,7 @@ pub async fn take(
     let files = Files::of(desk, id)?;
     desk.jobs.clear_outcome(&job_key(id));
     let next = match step {
-        ListStep::Upload => choose(desk, &session, &lottery, form)
+        ListStep::Upload(upload) => choose(desk, &session, &lottery, upload)
             .await?
             .then_some(JobKind::Check),
         ListStep::Recheck => Some(JobKind::Check),
@@ -71,47 +75,44 @@ pub async fn take(
             list.save_pending(&files)?;
             Some(JobKind::Check)
         }
-        ListStep::Columns | ListStep::Compare => {
-            let (files, job) = match step {
-                ListStep::Compare => (files.compared(), JobKind::Compare),
-                _ => (files, JobKind::Check),
-            };
-            let mut list = pending(&files)?;
-            let is_unclear = list.choose(&files, form, tiers);
-            list.save_pending(&files)?;
-            (!is_unclear).then_some(job)
+        ListStep::Columns(choice) => {
+            choose_columns(&files, choice, tiers)?.then_some(JobKind::Check)
         }
-        ListStep::Discard => {
-            let list = shown_list(&files, form)?;
+        ListStep::Compare(choice) => {
+            choose_columns(&files.compared(), choice, tiers)?.then_some(JobKind::Compare)
+        }
+        ListStep::Discard(hash) => {
+            let list = shown_list(&files, hash)?;
             if !list.can_be_discarded(&lottery.state) {
                 return Err(Messages::error(Messages::registration_is_unfinished));
             }
             list.discard(&files)?;
             None
         }
-        ListStep::Restore => {
-            let list = shown_list(&files, form)?;
-            if !left_out::can_restore(&files, &list, &lottery) {
+        ListStep::Restore(hash) => {
+            let list = shown_list(&files, hash)?;
+            if !can_restore(&files, &list, &lottery) {
                 return Err(Messages::error(Messages::list_cannot_be_restored));
             }
             list.make_registered(&files, lottery.state.corrections.len())?;
             None
         }
-        ListStep::UploadCompared => {
-            choose_compared(&files.compared(), &lottery, form)?.then_some(JobKind::Compare)
+        ListStep::UploadCompared { list, receipts } => {
+            choose_compared(&files.compared(), &lottery, list, receipts)?
+                .then_some(JobKind::Compare)
         }
     };
-    next.map(|kind| jobs::start(desk, *id, kind, form.passphrases()))
+    next.map(|kind| jobs::start(desk, *id, kind, passphrases))
         .transpose()
 }
 
 /// Fails unless the pending list is valid, and the registrar has confirmed the lines that share a person.
-pub fn expect_ready_for_notary(files: &Files, form: &Form) -> Result<(), DeskError> {
+pub fn expect_ready_for_notary(files: &Files, confirms_shared: bool) -> Result<(), DeskError> {
     let list = pending(files)?;
     if !list.is_valid() {
         return Err(Messages::error(Messages::list_is_not_checked));
     }
-    if !list.shared.is_empty() && !form.is_set("shared") {
+    if !list.shared.is_empty() && !confirms_shared {
         return Err(Messages::error(Messages::household_may_be_twice).at("shared"));
     }
     Ok(())
@@ -122,11 +123,10 @@ async fn choose(
     desk: &Desk,
     session: &Session,
     lottery: &Proven,
-    form: &Form,
+    upload: &Upload,
 ) -> Result<bool, DeskError> {
     let files = Files::of(desk, &lottery.id)?;
     let tiers = &lottery.rules()?.tiers;
-    let upload = chosen_file(form)?;
     let registered = RegisteredList::read(&files).map(|registered| registered.list().clone());
     let pending = List::pending(&files);
     let before = pending.clone().filter(List::was_checked);
@@ -135,7 +135,7 @@ async fn choose(
     if lottery.state.stage() == LotteryStage::Open {
         // First, so that no crash leaves a pending list beside a lock that others may sign.
         lock::withdraw_drafts(desk, session, &lottery.id).await?;
-    } else if !left_out::lacks_registered_list(&files) {
+    } else if !lacks_registered_list(&files) {
         if pending.is_none() {
             return Err(Messages::error(Messages::list_is_locked_already));
         }
@@ -155,11 +155,14 @@ async fn choose(
 }
 
 /// Keeps the files for the notary's comparison. Returns whether the list's columns are clear.
-fn choose_compared(files: &Files, lottery: &Proven, form: &Form) -> Result<bool, DeskError> {
+fn choose_compared(
+    files: &Files,
+    lottery: &Proven,
+    upload: &Upload,
+    receipts: &Upload,
+) -> Result<bool, DeskError> {
     let tiers = &lottery.rules()?.tiers;
     let state = &lottery.state;
-    let upload = chosen_file(form)?;
-    let receipts = form.file("receipts")?;
     let before = List::pending(files).unwrap_or_default();
     let list = List::from_upload(upload, &before, tiers.len()).at(ListField::Applicants.name())?;
     files.create()?;
@@ -174,24 +177,44 @@ fn choose_compared(files: &Files, lottery: &Proven, form: &Form) -> Result<bool,
     Ok(!list.identity.is_empty() && has_tiers && has_tickets)
 }
 
-fn chosen_file(form: &Form) -> Result<&Upload, DeskError> {
-    let field = ListField::Applicants.name();
-    let upload = form.file(field)?;
-    if tag_files::announced(&upload.path).is_some() {
-        return Err(Messages::error(Messages::tags_are_no_list).at(field));
-    }
-    Ok(upload)
+/// Stores the choice of columns. Returns whether the list can be read with it.
+fn choose_columns(
+    files: &Files,
+    choice: ColumnChoice,
+    tiers: &[v1::Tier],
+) -> Result<bool, DeskError> {
+    let mut list = pending(files)?;
+    let is_unclear = list.choose(files, choice, tiers);
+    list.save_pending(files)?;
+    Ok(!is_unclear)
 }
 
 fn pending(files: &Files) -> Result<List, DeskError> {
     List::pending(files).ok_or_else(|| Messages::error(Messages::no_pending_list))
 }
 
-/// The pending list, if it is the one that the form's page has shown.
-fn shown_list(files: &Files, form: &Form) -> Result<List, DeskError> {
+/// The pending list, if it is the one that the person has seen.
+fn shown_list(files: &Files, hash: &str) -> Result<List, DeskError> {
     let list = pending(files)?;
-    if list.hash != form.text("hash") {
+    if list.hash != hash {
         return Err(Messages::error(Messages::pending_list_has_changed));
     }
     Ok(list)
+}
+
+/// Whether this desk has registered people, and no longer has their list.
+pub fn lacks_registered_list(files: &Files) -> bool {
+    files.has(RECEIPTS) && RegisteredList::usable(files).is_none()
+}
+
+/// Whether the pending list can take the place of a registered list that is lost.
+pub fn can_restore(files: &Files, list: &List, lottery: &Proven) -> bool {
+    lacks_registered_list(files) && agrees(list, lottery)
+}
+
+/// Whether the list has exactly the people who take part.
+pub fn agrees(list: &List, lottery: &Proven) -> bool {
+    list.is_valid()
+        && list.checked_after == lottery.state.corrections.len()
+        && list.added.as_ref().is_some_and(|added| added.count == 0)
 }

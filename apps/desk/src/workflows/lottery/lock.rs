@@ -1,21 +1,19 @@
 //! Keeps a roster from being locked while the registrar has a pending list.
 //!
-//! The ledger does not know withdrawals, so another office can still record a lock that it has as a file. `left_out`
-//! then gives the registrar a task.
+//! The ledger does not know withdrawals, so another office can still record a lock that it has as a file. The
+//! registrar then gets a task.
 
 use cairn_client::session::Session;
 use cairn_client::{drafts, inbox};
 use cairn_keys::Purpose;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, EntryKind};
-use maud::{Markup, html};
 
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::exchange;
 use crate::store::draft_store::{self, StoredDraft};
 use crate::ui::messages::Messages;
-use crate::ui::widgets::{fact, notice};
 use crate::workflows::lottery_files::files::Files;
 use crate::workflows::lottery_files::list::List;
 
@@ -53,25 +51,15 @@ pub async fn withdraw_drafts(
     Ok(())
 }
 
-/// Says that a lock which could still be signed is withdrawn, and whether the notary was told.
-pub fn withdrawal(desk: &Desk, lottery: &Hash) -> Markup {
-    let msg = desk.messages();
+/// Whether the notary was told that the locks which could still be signed are withdrawn. `None`: there are none.
+pub fn is_withdrawal_delivered(desk: &Desk, lottery: &Hash) -> Option<bool> {
     let mut drafts = own_drafts(desk, lottery);
     drafts.retain(|draft| {
         draft.meta.is_withdrawn
             && inbox::is_expired(&draft.entry).is_ok_and(|is_expired| !is_expired)
     });
-    let is_delivered = drafts
-        .iter()
-        .all(|draft| draft.meta.is_shared && draft.meta.not_sent.is_none());
-    html! {
-        @if !drafts.is_empty() {
-            (notice("care", &html! {
-                p { (fact("lock_withdrawn", is_delivered, &html! { (msg.lock_is_withdrawn()) })) }
-                @if !is_delivered { p { strong { (msg.withdrawal_is_not_delivered()) } } }
-            }))
-        }
-    }
+    let is_delivered = |draft: &StoredDraft| draft.meta.is_shared && draft.meta.not_sent.is_none();
+    (!drafts.is_empty()).then(|| drafts.iter().all(is_delivered))
 }
 
 /// The office's own locks of this lottery that are not known to be recorded.

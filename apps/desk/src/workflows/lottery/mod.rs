@@ -5,7 +5,9 @@
 //!
 //! - `jobs`: the steps that run in the background.
 //! - `list_steps`, `lock`: choosing and discarding a list; no lock while a list is pending.
-//! - `outputs`: lists, secret receipts and reports for people.
+//! - `tags`: the files that the registrar and the notary exchange.
+//! - `proposals`: what comes before a draft of choices or a void.
+//! - `outputs`: lists, secret receipts and reports for people. `holder_keys` deletes the keys in them.
 //! - `scans`: a counter's own redemptions, until the goods are handed over. `hand_overs` has the redemptions from
 //!   then on.
 //! - `digits`, `beacon`, `roles`: digits before they are recorded, the office's source of the round, and its keys.
@@ -14,10 +16,13 @@
 pub mod beacon;
 pub mod digits;
 pub mod hand_overs;
+pub mod holder_keys;
 pub mod jobs;
 pub mod list_steps;
 pub mod lock;
 pub mod migration;
 pub mod outputs;
+pub mod proposals;
 pub mod roles;
 pub mod scans;
+pub mod tags;

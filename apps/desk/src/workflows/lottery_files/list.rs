@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use cairn_client::failure::Failure;
-use cairn_client::text::count;
 use cairn_lists::table::{ListSource, Reading, Table, TableError, may_be_secret};
 use cairn_lists::totals::is_total;
 use cairn_office::lottery::applicants::{Applicants, means_tickets};
@@ -12,7 +11,6 @@ use cairn_office::lottery::files::cohort::ColumnNames;
 use cairn_office::lottery::queries::public_list::Personal;
 use cairn_proto::v1;
 use csv::StringRecord;
-use maud::{Markup, html};
 use serde::{Deserialize, Serialize};
 
 use super::files::Files;
@@ -20,9 +18,6 @@ use crate::store::documents;
 use crate::store::folder::Upload;
 use crate::store::inputs::Inputs;
 use crate::store::list_encoding::StoredEncoding;
-use crate::ui::form::Form;
-use crate::ui::messages::{Messages, messages};
-use crate::ui::widgets::{fact, notice, untrusted};
 
 /// The directory with the files of the lists.
 const LISTS: &str = "lists";
@@ -58,16 +53,6 @@ const OTHERS: [&str; 7] = [
     "spouse",
     "emergency",
 ];
-
-messages! {
-    totals_to_skip() "这些行像是合计或备注，勾选的不算申请人" "These lines look like totals or notes. Those that are ticked are skipped";
-    two_lines(first, second) "第 {first} 行和第 {second} 行" "lines {first} and {second}";
-    lines_share_a_person(pairs) "有 {pairs} 处，同一个证件号码出现在两行里：" "Pairs of lines that have the same ID number in them: {pairs}.";
-    register_shared_lines() "这些行是不同的申请，都要登记" "These lines are separate applications, and all of them take part";
-    household_may_be_twice() "可能是同一个家庭申请了两次，例如申请人和配偶对调。如果不允许，请改正名单后重新选择。" "One household may have applied twice, for example with applicant and spouse exchanged. If that is not allowed, correct the list, and choose it again.";
-    line_reads(line) "第 {line} 行：" "Line {line}: ";
-    line_is_skipped(line) "已跳过第 {line} 行：" "Line {line} is skipped: ";
-}
 
 /// The office's list.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -120,7 +105,24 @@ pub struct List {
     /// Pairs of lines that name one person.
     pub shared: Vec<(u64, u64)>,
     /// Lines that look like totals or notes, each with its text. `reading` says which are skipped.
-    totals: Vec<(u64, String)>,
+    pub totals: Vec<(u64, String)>,
+}
+
+/// How a person wants a list to be read.
+#[derive(Debug, Clone, Default)]
+pub struct ColumnChoice {
+    /// The column with the identities.
+    pub identity: String,
+    /// The column with the tiers, or empty.
+    pub tier: String,
+    /// The column with the number of tickets, or empty.
+    pub tickets: String,
+    /// What the values in the tier column mean.
+    pub tier_values: BTreeMap<String, String>,
+    /// The totals and notes that are skipped.
+    pub skipped: Vec<u64>,
+    /// Whether the doubtful lines are people.
+    pub confirms_doubtful: bool,
 }
 
 /// The people of a list who have no row on the ledger.
@@ -238,28 +240,26 @@ impl List {
 
     /// Takes the choice of columns. Returns whether somebody has to say first what the values in another
     /// column with tiers mean.
-    pub fn choose(&mut self, files: &Files, form: &Form, tiers: &[v1::Tier]) -> bool {
+    pub fn choose(&mut self, files: &Files, choice: ColumnChoice, tiers: &[v1::Tier]) -> bool {
         self.people = 0;
         self.added = None;
-        if self.identity == form.text("identity") {
-            if form.is_set("confirm") {
+        if self.identity == choice.identity {
+            if choice.confirms_doubtful {
                 self.confirmed.append(&mut self.doubtful);
             }
             let offered = self.totals.iter().map(|(line, _)| *line);
-            let ticked = offered.filter(|line| form.all("skip").contains(&line.to_string()));
+            let ticked = offered.filter(|line| choice.skipped.contains(line));
             self.reading = self.reading.clone().skipping(ticked);
         } else {
-            form.text("identity").clone_into(&mut self.identity);
+            self.identity = choice.identity;
             self.find_totals(files);
         }
-        form.text("tickets").clone_into(&mut self.tickets);
-        let meant = form.all("value").iter().zip(form.all("means"));
-        let meant = meant.filter(|(_, means)| !means.is_empty());
-        self.tier_values = meant.map(|(a, b)| (a.clone(), b.clone())).collect();
-        if self.tier == form.text("tier") {
+        self.tickets = choice.tickets;
+        self.tier_values = choice.tier_values;
+        if self.tier == choice.tier {
             return false;
         }
-        form.text("tier").clone_into(&mut self.tier);
+        self.tier = choice.tier;
         self.values = self.distinct_values(files);
         !self.unclear(tiers).is_empty()
     }
@@ -271,43 +271,6 @@ impl List {
         values.filter(|value| !is_known(value)).collect()
     }
 
-    /// Who is in two lines, and what is left out of the list.
-    pub fn notes(&self, msg: Messages) -> Markup {
-        let pairs = self.shared.iter().take(MAX_SHOWN_PROBLEMS);
-        let pairs = Vec::from_iter(pairs.map(|(first, second)| msg.two_lines(first, second)));
-        html! {
-            @if !pairs.is_empty() {
-                (notice("care", &html! {
-                    p { strong { (fact("shared", self.shared.len(), &html! { (msg.lines_share_a_person(count(self.shared.len() as u64))) })) } }
-                    p { (pairs.join(&msg.comma())) }
-                    p { (msg.household_may_be_twice()) }
-                }))
-            }
-            (self.hidden_parts(msg))
-            @for (line, text) in self.totals.iter().filter(|(line, _)| self.is_skipped(line)) {
-                p.hint { (msg.line_is_skipped(line)) (untrusted(text)) }
-            }
-        }
-    }
-
-    /// The same for the form that chooses the columns, where people decide which lines are skipped.
-    pub fn decisions(&self, msg: Messages) -> Markup {
-        html! {
-            (self.hidden_parts(msg))
-            @if !self.totals.is_empty() {
-                fieldset {
-                    legend { (msg.totals_to_skip()) }
-                    @for (line, text) in &self.totals {
-                        label.box {
-                            input type="checkbox" name="skip" value=(line) checked[self.is_skipped(line)];
-                            span { (msg.line_reads(line)) (untrusted(text)) }
-                        }
-                    }
-                }
-            }
-        }
-    }
-
     /// The first column whose name says that it has this about the applicants.
     pub fn column_like(&self, wanted: Personal) -> Option<&String> {
         self.preview.columns.iter().find(|name| {
@@ -316,11 +279,8 @@ impl List {
         })
     }
 
-    fn hidden_parts(&self, msg: Messages) -> Markup {
-        html! { @for (zh, en) in &self.left_out { p.hint { (untrusted(msg.pick(zh, en))) } } }
-    }
-
-    fn is_skipped(&self, line: &u64) -> bool {
+    /// Whether this line counts as no applicant.
+    pub fn is_skipped(&self, line: &u64) -> bool {
         self.reading.skipped().contains(line)
     }
 

@@ -1,9 +1,10 @@
 //! The forms and downloads of the files that an office generates for people.
 //!
-//! - `section`: the part of the lottery's page.
+//! - `section`: the part of the lottery's page. `columns` has the choice of columns and its preview.
 //! - `requests`: forms and downloads.
 //! - `texts`: what all of them say.
 
+mod columns;
 mod requests;
 mod section;
 mod texts;

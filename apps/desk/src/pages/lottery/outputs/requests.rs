@@ -14,6 +14,7 @@ use cairn_office::lottery::receipt_sheet::Stack;
 use cairn_office::print::page_address;
 use cairn_proto::v1;
 
+use super::columns;
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::{AtField as _, DeskError};
 use crate::store::folder::{file_error, file_name};
@@ -21,7 +22,6 @@ use crate::ui::form::{Form, Sent};
 use crate::ui::messages::Messages;
 use crate::ui::widgets::Tab;
 use crate::workflows::lottery::outputs::output::{Output, Sources};
-use crate::workflows::lottery::outputs::public_list::Choice;
 use crate::workflows::lottery::outputs::writer::{self, Order};
 
 /// Starts the job that a form asks for.
@@ -38,14 +38,13 @@ pub async fn make(
             "receipt" => return one_receipt(&desk, &id, &form).await.at("number"),
             "receipts" => Order::Receipts(column),
             "links" => Order::Links,
-            "preview" => Order::Preview(Choice::of(&form)),
+            "preview" => Order::Preview(columns::choice_in(&form)),
             "public-list" => {
                 let lottery = Proven::read(&*desk.session().await?, &id).await?;
-                Order::PublicList(Choice::previewed(
-                    &Sources::read(&desk, &id)?,
-                    &lottery.state,
-                    &form,
-                )?)
+                Order::PublicList(
+                    columns::choice_in(&form)
+                        .previewed(&Sources::read(&desk, &id)?, &lottery.state)?,
+                )
             }
             "results" => Order::Results,
             "sms" => Order::Sms(recipients(&form).at("to")?, column),

@@ -9,13 +9,14 @@ use cairn_office::lottery::receipt_sheet::Stack;
 use cairn_proto::v1::{self, LotteryStage};
 use maud::{Markup, html};
 
+use super::columns;
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, field, form, notice, untrusted};
 use crate::workflows::lottery::jobs::export_job_key;
 use crate::workflows::lottery::outputs::output::{Output, Sources};
-use crate::workflows::lottery::outputs::public_list::{self, Choice, Preview};
+use crate::workflows::lottery::outputs::public_list::{Choice, Preview};
 use crate::workflows::lottery::outputs::writer::SmsSummary;
 use crate::workflows::lottery_files::basis::Basis;
 use crate::workflows::lottery_files::kept_lists::RegisteredList;
@@ -159,9 +160,9 @@ impl Section<'_> {
         let is_open = preview.is_none() && !self.is_current(Output::PublicList);
         let body = html! {
             (self.links(&[Output::PublicList]))
-            @if let Some(preview) = &preview { (preview.show(msg, &self.address("public-list"))) }
-            @if is_open { (public_list::usual(msg, &self.sources.files, list, &action)) }
-            details { summary { (msg.own_columns()) } (public_list::choose(msg, &self.sources.files, list, &action)) }
+            @if let Some(preview) = &preview { (columns::show(msg, preview, &self.address("public-list"))) }
+            @if is_open { (columns::usual(msg, &self.sources.files, list, &action)) }
+            details { summary { (msg.own_columns()) } (columns::choose(msg, &self.sources.files, list, &action)) }
         };
         group(&msg.list_for_public(), &body)
     }

@@ -35,7 +35,6 @@ use crate::store::draft_store::{Answers, StoredDraft};
 use crate::store::folder::{self, Folder, Upload, file_error};
 use crate::store::keys::{self, Author};
 use crate::store::list_encoding::StoredEncoding;
-use crate::ui::form::Form;
 use crate::ui::messages::Messages;
 use crate::ui::widgets;
 
@@ -127,16 +126,21 @@ pub enum ApprovalStage {
 }
 
 impl Task {
-    /// A task with the region and the list of a form.
-    pub fn new(folder: &Folder, form: &Form, list: Option<&Upload>) -> Result<Task, DeskError> {
+    /// A task for this region and this list. With the `answers`, its form can be filled in again.
+    pub fn new(
+        folder: &Folder,
+        region: &str,
+        answers: Answers,
+        list: Option<&Upload>,
+    ) -> Result<Task, DeskError> {
         let reading = list.map(|list| list.reading.clone()).unwrap_or_default();
         let skipped = Vec::from_iter(reading.skipped().iter().copied());
         let runs = skipped.chunk_by(|line, next| line + 1 == *next);
         let task = Task {
             id: hex::encode(system::random::<8>()),
-            region: form.text("region").to_owned(),
+            region: region.to_owned(),
             at_ms: system::now_ms(),
-            answers: Some(form.answers()),
+            answers: Some(answers),
             has_list: list.is_some(),
             encoding: StoredEncoding::new(list.and_then(|list| list.encoding)),
             reading: reading.skipping([]),
@@ -412,14 +416,20 @@ impl Task {
     }
 }
 
-/// The time so many days after a form was filled in.
-pub fn after_days(form: &Form, days: u64) -> u64 {
-    form.at_ms.saturating_add(days.saturating_mul(DAY_MS))
-}
-
 /// The authority among the office's keys.
 pub async fn authority(desk: &Desk, session: &Session) -> Result<Author, DeskError> {
     let mut own = keys::authors(session, &desk.keys()).await?.into_iter();
     let authority = own.find(|author| author.role == Role::Authority);
     authority.ok_or_else(|| keys::no_key(Purpose::Author))
+}
+
+/// Drops the unfinished order with this draft, if there is one.
+pub fn forget_order(desk: &Desk, draft: &Hash) -> Result<(), DeskError> {
+    for task in Task::all(&desk.folder) {
+        if task.draft == draft.to_string() && !task.is_done() {
+            desk.jobs.ensure_idle(&task.job_key())?;
+            task.remove(&desk.folder)?;
+        }
+    }
+    Ok(())
 }

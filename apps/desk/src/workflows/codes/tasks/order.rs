@@ -16,7 +16,6 @@ use serde::{Deserialize, Serialize};
 use crate::error::DeskError;
 use crate::store::documents;
 use crate::store::folder::Folder;
-use crate::ui::form::Form;
 
 /// The codes of an order, as its review has shown them.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -88,13 +87,13 @@ pub struct NewStatus {
     pub status: i32,
     /// The reason.
     pub reason: String,
-    legal_basis: String,
-    lapses_days: Option<u64>,
+    pub legal_basis: String,
+    pub lapses_days: Option<u64>,
     /// The hash of the document that justifies it, in hex.
-    evidence: String,
-    contact: String,
-    operator: String,
-    rule_version: String,
+    pub evidence: String,
+    pub contact: String,
+    pub operator: String,
+    pub rule_version: String,
     /// The id of the order that it corrects, in hex, or empty.
     pub corrects: String,
     /// The id of the granted appeal that it follows, in hex, or empty.
@@ -102,53 +101,12 @@ pub struct NewStatus {
     /// The number of that appeal. None in a task of 0.1.4 or earlier.
     pub appeal_number: Option<u64>,
     /// For the days of an order that holds: the status with its end, which is fixed.
-    term: Option<Term>,
+    pub term: Option<Term>,
     /// For a follow-up that 0.1.3 has stored: the lines of the list that it is for.
-    lines: Option<BTreeSet<u64>>,
+    pub lines: Option<BTreeSet<u64>>,
 }
 
 impl NewStatus {
-    /// Reads a form, and keeps its document.
-    pub fn of(folder: &Folder, form: &Form) -> Result<NewStatus, DeskError> {
-        let text = |name: &str| form.text(name).to_owned();
-        let evidence = match form.files("document").first() {
-            Some(file) => documents::save(folder, file)?.hash,
-            None => hash::plain(&[]),
-        };
-        Ok(NewStatus {
-            status: form.number("status").unwrap_or_default(),
-            reason: text("reason"),
-            legal_basis: text("basis"),
-            lapses_days: form.number("lapses").filter(|days| *days > 0),
-            evidence: evidence.to_string(),
-            contact: text("contact"),
-            operator: text("operator"),
-            rule_version: text("version"),
-            ..NewStatus::default()
-        })
-    }
-
-    /// Reads a form that has no status and no duration. Without a new document, it has the evidence of `before`.
-    pub fn restoring(
-        folder: &Folder,
-        form: &Form,
-        term: Term,
-        before: &v1::StatusOrder,
-    ) -> Result<NewStatus, DeskError> {
-        let mut new = NewStatus::of(folder, form)?;
-        if form.files("document").is_empty() {
-            new.evidence = Hash::from_slice(&before.evidence_commitment)
-                .unwrap_or_default()
-                .to_string();
-        }
-        Ok(NewStatus {
-            status: term.status().into(),
-            lapses_days: None,
-            term: Some(term),
-            ..new
-        })
-    }
-
     /// Makes it the correction after this appeal. The appeal is its evidence, which tells the approver which of several
     /// appeals it follows.
     pub fn follow(&mut self, appeal: &Filed) {
