@@ -85,7 +85,7 @@ inline publish(b) {
   }
 }
 
-/* Cosigner::permitted, SignGuard::permit, and the ledger's rule for blocks after a change. */
+/* MemberSigner::permitted, SignGuard::permit, and the ledger's rule for blocks after a change. */
 #define may_sign(held, b) (b != GENESIS && has(members(epoch_of(b)), me) \
   && (!epoch_of(b) || (change_in(b) & certified) || !change_is_certified_first) \
   && (has(history(b), held) || (length(b) > length(held) -> !guard_checks_descent : !guard_checks_height)))

@@ -205,7 +205,7 @@ impl Applier {
         let block = apply::apply(&self.chain, &*self.store, caches, proposal, place)?;
         // This certificate may begin the epoch of the new block, so it is adopted first.
         if let Some(certificate) = proposal.certificate() {
-            self.cosigner.adopt(certificate)?;
+            self.cosigner.certifier.adopt(certificate)?;
         }
         self.cosigner
             .block_computed(&block.header, &block.header_bytes, &block.header_hash)?;
@@ -214,7 +214,9 @@ impl Applier {
         let heights = block.header.height.saturating_sub(1)..block.header.height;
         self.ledger.map_changes.record(heights, &block.writes);
         (self.snapshots.erasures).block_applied(&self.store, block.header.height, &block.writes)?;
-        self.cosigner.block_applied(&block.header, bytes)?;
+        self.cosigner
+            .certifier
+            .block_applied(&block.header, bytes)?;
         self.snapshots
             .block_applied(&block.header, bytes, position)?;
         let outcomes = block.outcomes.iter().zip(&block.details);

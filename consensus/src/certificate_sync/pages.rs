@@ -12,7 +12,7 @@ use prost::Message as _;
 
 use super::cursors::Cursors;
 use super::messages::{Certificates, Digest, Page};
-use crate::cosign::Cosigner;
+use crate::cosign::Certifier;
 use crate::damage::{DataError, is_damage};
 use crate::peers::log_throttle::{LogThrottle, ProblemKind};
 use crate::snapshot::Snapshots;
@@ -26,7 +26,7 @@ pub(crate) struct Pages {
     pub(crate) me: u64,
     pub(crate) chain: Arc<Chain>,
     pub(crate) store: Arc<StateStore>,
-    pub(crate) cosigner: Arc<Cosigner>,
+    pub(crate) certifier: Arc<Certifier>,
     pub(crate) snapshots: Arc<Snapshots>,
     pub(crate) stopped: StopSignal,
     pub(crate) log_throttle: LogThrottle,
@@ -58,7 +58,7 @@ impl Pages {
     }
 
     fn certified_part(&self, page: Page) -> Option<Page> {
-        page.up_to(self.cosigner.certified_height()?)
+        page.up_to(self.certifier.certified_height()?)
     }
 
     pub(super) fn digest(&self, page: Page) -> Result<Option<Digest>, DataError> {
@@ -95,7 +95,7 @@ impl Pages {
             let detail = "this node has not certified these heights".to_owned();
             return Err(DataError::Unsuitable(detail));
         }
-        let epochs = self.cosigner.epochs().borrow().clone();
+        let epochs = self.certifier.epochs.get();
         let mut additions = Vec::new();
         for encoded in certificates.split() {
             match self.check(&epochs, page, encoded)? {

@@ -29,7 +29,7 @@ impl Core {
         let next = shared.durable.borrow().next;
         Backlog {
             unsynced: (shared.log.last_index() >= Some(next)).then_some(next),
-            unapplied: is_applying.then(|| shared.cosigner.progress().tip),
+            unapplied: is_applying.then(|| shared.certifier.progress().tip),
         }
     }
 }

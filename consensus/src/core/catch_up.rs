@@ -32,11 +32,11 @@ pub(super) fn watch(shared: &Shared) -> impl Future<Output = ()> + use<> {
     let links = shared.links.clone();
     let ledger = shared.ledger.clone();
     let heights = move || {
-        let peers: Vec<u64> = others(&cosigner.known_epochs(), me).collect();
+        let peers: Vec<u64> = others(&cosigner.epochs.get(), me).collect();
         let heard = links.heights.newest(&peers, Instant::now(), STALLED_AFTER);
         Heights {
-            others: heard.or(peers.is_empty().then(|| cosigner.signed_height())),
-            applied: cosigner.progress().tip,
+            others: heard.or(peers.is_empty().then(|| cosigner.signer.signed_height())),
+            applied: cosigner.certifier.progress().tip,
             view: ledger.view().map(|view| view.height()),
         }
     };

@@ -100,7 +100,7 @@ pub(crate) async fn handle(
         check_ready(shared, |_| false)?;
         return shared.certificate_sync.handle(from, &body).await;
     }
-    if !shared.cosigner.epochs().borrow().has(from) {
+    if !shared.epochs.get().has(from) {
         // It was removed and its node still runs, or it is a new member that this node does not know yet.
         return Err(format!("{from} is not a member, as far as this node knows"));
     }
@@ -143,7 +143,7 @@ pub(crate) async fn handle(
 /// Whether `node` is a member, was one, or will be one by the prepared change.
 fn is_known(shared: &Shared, node: u64) -> bool {
     let reachable = shared.reachable.borrow().clone();
-    shared.cosigner.epochs().borrow().had(node)
+    shared.epochs.get().had(node)
         || reachable
             .members
             .iter()
@@ -174,7 +174,11 @@ async fn append(shared: &Shared, from: u64, body: &Bytes) -> Result<Bytes, Strin
         }
     }
     let (leader, now_ms) = ((from, request.vote.leader_id.term), shared.checks.now_ms());
-    let known = || (shared.cosigner).latest_timestamp_ms(shared.clock.latest_ms());
+    let known = || {
+        shared
+            .certifier
+            .latest_timestamp_ms(shared.clock.latest_ms())
+    };
     let checked = (shared.fast_clock_leaders).check(leader, (sent_ms, newest), now_ms, known);
     shared.checks.observe_clock(from, checked)?;
     shared.checks.observe_term(from, leader.1)?;
@@ -197,7 +201,7 @@ async fn append(shared: &Shared, from: u64, body: &Bytes) -> Result<Bytes, Strin
     if matches!(probed, Ok(AppendAnswer::Conflict)) {
         return answer(probed);
     }
-    shared.cosigner.request_epochs_from(from);
+    shared.epochs.request_from(from);
     let why = format!("{unexpected}, which matches no membership change that this node knows");
     Err(shared.checks.reject(from, why))
 }
@@ -253,7 +257,7 @@ fn comes_next(
     next: &Membership,
     before: Option<&Vec<BTreeSet<u64>>>,
 ) -> bool {
-    let epochs = shared.cosigner.epochs().borrow().clone();
+    let epochs = shared.epochs.get();
     let path = VoterHistory::of(&epochs);
     let newest = shared
         .raft
@@ -318,7 +322,7 @@ fn cosignature(shared: &Shared, from: u64, body: Bytes) -> Result<Bytes, String>
         return Err("a header hash must have 32 bytes".to_owned());
     }
     shared.links.heights.heard(from, notice.height);
-    match shared.cosigner.receive(from, &notice) {
+    match shared.certifier.receive(from, &notice) {
         // A node that takes no part returns an error, because members that answer are counted as available.
         Ok(_) if shared.stopped.cause().is_some() => Err(stopped_for(shared)),
         Ok(mut answer) => {
@@ -339,7 +343,7 @@ fn cosignatures(shared: &Shared, body: &[u8]) -> Result<Bytes, String> {
     let request = v1::CosignaturesRequest::decode(body).map_err(|error| error.to_string())?;
     let hash = Hash::from_slice(&request.header_hash).ok_or("a header hash must have 32 bytes")?;
     let answer = v1::CosignaturesResponse {
-        cosignatures: shared.cosigner.cosignatures_of(request.height, &hash),
+        cosignatures: shared.certifier.cosignatures_of(request.height, &hash),
         reached: shared.links.reached().into_iter().collect(),
     };
     Ok(answer.encode_to_vec().into())
@@ -347,7 +351,7 @@ fn cosignatures(shared: &Shared, body: &[u8]) -> Result<Bytes, String> {
 
 fn epochs(shared: &Shared, body: &[u8]) -> Result<Bytes, String> {
     let request = v1::EpochsRequest::decode(body).map_err(|error| error.to_string())?;
-    let epochs = shared.cosigner.epochs().borrow().clone();
+    let epochs = shared.epochs.get();
     let changes = epochs.changes_after(request.known_epoch).iter();
     let answer = v1::EpochsResponse {
         epoch_changes: changes.take(MAX_CHANGES).cloned().collect(),
@@ -390,15 +394,15 @@ async fn rollback_check(shared: &Shared, from: u64) -> Result<Bytes, String> {
     // others see both histories.
     let cause = shared.stopped.cause();
     let is_copy = matches!(
-        shared.cosigner.guard_state(),
+        shared.cosigner.signer.guard_state(),
         GuardState::ResumedOnCopy { .. }
     );
     if !is_copy && cause.is_some_and(|cause| cause != StopCause::Diverged) {
         return Err(stopped_for(shared));
     }
     // Read before the log, so that the log has their blocks.
-    let (is_ready, signed) = (*shared.ready.borrow(), shared.cosigner.last_signed());
-    let cosigned = shared.cosigner.observed(from);
+    let (is_ready, signed) = (*shared.ready.borrow(), shared.cosigner.signer.last_signed());
+    let cosigned = shared.certifier.observed(from);
     let read = read_state(&shared.raft, |state| {
         let configurations = [
             state.membership_state.committed(),
@@ -422,12 +426,12 @@ async fn rollback_check(shared: &Shared, from: u64) -> Result<Bytes, String> {
             Vec::new(),
         ),
     };
-    let epochs = shared.cosigner.epochs().borrow().clone();
+    let epochs = shared.epochs.get();
     // A recovering node asks only members. A voter that is none may have entries that they lack.
     let last = last.filter(|_| is_ready && voters.iter().all(|id| epochs.has(*id)));
     let answer = v1::RollbackCheckResponse {
         cosigned,
-        cosigned_at_start: shared.cosigner.observed_at_start(from),
+        cosigned_at_start: shared.certifier.observed_at_start(from),
         term,
         epoch: epochs.newest().epoch,
         raft_id: from,

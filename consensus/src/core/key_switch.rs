@@ -50,7 +50,7 @@ impl Core {
         loop {
             let epochs = self.epochs().borrow().clone();
             let epoch = epochs.newest().epoch;
-            let holders = shared.cosigner.members_that_know(epoch);
+            let holders = shared.epochs.members_that_know(epoch);
             if is_delivered(&epochs, &shared.node_keys, &holders, began.elapsed()) {
                 return;
             }
@@ -58,7 +58,7 @@ impl Core {
             let ask = |member| async move {
                 let known = epoch.saturating_sub(1);
                 let changes = enquiry::changes_after(network, member, known, deadline).await;
-                shared.cosigner.note_known(member, &changes);
+                shared.epochs.note_known(member, &changes);
             };
             let unsure = others(&epochs, shared.me).filter(|id| !holders.contains(id));
             join_all(unsure.filter(|id| network.connected(*id)).map(ask)).await;
@@ -69,13 +69,13 @@ impl Core {
     /// `Core::accept_notice`, which also notes that `member` has these changes.
     pub fn accept_notice_from(&self, member: u64, changes: &[v1::EpochChange]) {
         self.accept_notice(changes);
-        self.shared.cosigner.note_known(member, changes);
+        self.shared.epochs.note_known(member, changes);
     }
 
     /// Adds the changes of members that the node knew before this start, which a restored state may lack. They are
     /// verified, and invalid ones have no effect.
     pub fn learn_members(&self, changes: &[v1::EpochChange]) {
-        let _ = self.shared.cosigner.learn(changes);
+        let _ = self.shared.epochs.learn(changes);
     }
 }
 

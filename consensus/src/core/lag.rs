@@ -11,7 +11,7 @@ use std::time::Duration;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use crate::cosign::{Cosigner, others};
+use crate::cosign::{Certifier, others};
 use crate::peers::links::Links;
 
 /// The interval at which heights are compared.
@@ -93,19 +93,19 @@ impl LagDetector {
 /// Compares this node's newest block with those of the others until the runtime ends.
 pub(crate) async fn follow(
     me: u64,
-    cosigner: Arc<Cosigner>,
+    certifier: Arc<Certifier>,
     links: Arc<Links>,
     lag: watch::Sender<Lag>,
 ) {
     let mut comparison = LagDetector::new(Instant::now());
     loop {
-        let others: Vec<u64> = others(&cosigner.epochs().borrow(), me).collect();
+        let others: Vec<u64> = others(&certifier.epochs.get(), me).collect();
         let now = Instant::now();
         let found = match others.is_empty() {
             true => Lag::None,
             false => {
                 let newest = links.heights.newest(&others, now, GRACE_PERIOD);
-                comparison.lag(now, cosigner.progress().tip, newest)
+                comparison.lag(now, certifier.progress().tip, newest)
             }
         };
         lag.send_if_modified(|known| {

@@ -176,7 +176,7 @@ impl Core {
                     v1::EntryState::Rejected
                 } else {
                     status.leaf_index = outcome.leaf_index;
-                    let certified = shared.cosigner.certified_height();
+                    let certified = shared.certifier.certified_height();
                     if certified.is_some_and(|certified| certified >= outcome.height) {
                         v1::EntryState::Certified
                     } else {
@@ -269,7 +269,7 @@ impl Core {
 
     /// The newest certificate. It is updated for a later checkpoint and for newer cosignatures.
     pub fn certified(&self) -> watch::Receiver<Option<Arc<CertifiedCheckpoint>>> {
-        self.shared.cosigner.certified()
+        self.shared.certifier.certified()
     }
 
     /// Signatures of the log at a certified `height`, from all members that answer, in formats that
@@ -283,7 +283,7 @@ impl Core {
 
     /// The epochs that this node knows, with their members and certified changes.
     pub fn epochs(&self) -> watch::Receiver<Arc<Epochs>> {
-        self.shared.cosigner.epochs()
+        self.shared.epochs.subscribe()
     }
 
     /// Whether the certified members include this node with its keys.
@@ -303,7 +303,7 @@ impl Core {
     /// Accepts the membership changes with which another member explains why it no longer connects
     /// to this node. They are verified, so a false claim has no effect.
     pub(crate) fn accept_notice(&self, changes: &[v1::EpochChange]) {
-        if self.shared.cosigner.learn(changes).is_ok() && self.membership_status().has_ended() {
+        if self.shared.epochs.learn(changes).is_ok() && self.membership_status().has_ended() {
             self.shared.released.store(true, Ordering::Relaxed);
         }
     }
@@ -406,7 +406,7 @@ impl Core {
 
     /// The epoch of a change of members that is recorded, and waits for its certificate.
     pub fn waiting_epoch(&self) -> Option<u64> {
-        self.shared.cosigner.progress().changing?;
+        self.shared.certifier.progress().changing?;
         let recorded = members::newest(&*self.shared.store).ok()??.epoch;
         (recorded > self.epochs().borrow().newest().epoch).then_some(recorded)
     }
@@ -428,8 +428,8 @@ impl Core {
     /// The node's current status.
     pub fn status(&self) -> CoreStatus {
         let shared = &self.shared;
-        let progress = shared.cosigner.progress();
-        let epochs = shared.cosigner.epochs().borrow().clone();
+        let progress = shared.certifier.progress();
+        let epochs = shared.epochs.get();
         let presence = &shared.submitter.presence;
         let prepared = members::last_prepared(&*shared.store).ok().flatten();
         let prepared = prepared.filter(|set| set.epoch == epochs.newest().epoch + 1);
@@ -451,12 +451,12 @@ impl Core {
         let leader = self.leader();
         let metrics = shared.raft.metrics();
         let metrics = metrics.borrow_watched();
-        let clock_ahead_ms = shared.cosigner.clock_ahead_ms();
+        let clock_ahead_ms = shared.cosigner.clocks.ahead_ms();
         let peers = others(&epochs, shared.me).map(|raft_id| PeerView {
             raft_id,
             connected: shared.network.connected(raft_id),
-            cosigned_height: shared.cosigner.seen(raft_id),
-            disagrees_at: shared.cosigner.disagrees_at(raft_id),
+            cosigned_height: shared.certifier.seen(raft_id),
+            disagrees_at: shared.certifier.disagrees_at(raft_id),
             clock_ahead_ms: clock_ahead_ms.get(&raft_id).map(|ms| ms.saturating_neg()),
             round_trip: shared.links.round_trip(raft_id),
             takes_no_part: has_other_keys(raft_id).or_else(|| shared.links.takes_no_part(raft_id)),
@@ -489,7 +489,7 @@ impl Core {
             applied_height: progress.tip,
             certified_height: progress.certified,
             uncertified_bytes: progress.tail_bytes,
-            uncertified_for: shared.cosigner.uncertified_for(),
+            uncertified_for: shared.certifier.uncertified_for(),
             queued_entries: shared.queue.len() as u64,
             pending_entries: shared.tracker.pending() as u64,
             oldest_pending: shared.tracker.oldest(),
@@ -497,8 +497,8 @@ impl Core {
             prepared,
             wrong_setting,
             longest_round_trip: shared.links.limits.round_trip,
-            conflicts: shared.cosigner.conflicts(),
-            equivocations: shared.cosigner.proofs(),
+            conflicts: shared.certifier.conflicts(),
+            equivocations: shared.certifier.proofs(),
             log_fork: shared.hashes.fork(),
             rules: RulesSchedule::of(&*shared.store).unwrap_or_default(),
             erasures: shared.snapshots.pending_erasures(shared.clock.now_ms()),
@@ -566,7 +566,7 @@ impl Core {
             let _ = task.await;
         }
         // If this fails, the next start shows its block as a few seconds older.
-        let _ = self.shared.cosigner.keep_renewed();
+        let _ = self.shared.certifier.keep_renewed();
         if let Err(error) = self.shared.raft.shutdown().await {
             tracing::warn!(%error, "Raft did not shut down cleanly");
         }

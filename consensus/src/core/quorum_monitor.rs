@@ -28,8 +28,8 @@ const RELAYED_WITHIN: Duration = Duration::from_secs(12);
 
 /// Counts the members that can cosign. `None`: members do not answer this node, because it is not one of them.
 pub(super) fn cosigners(shared: &Shared) -> Option<Cosigners> {
-    let epochs = shared.cosigner.epochs().borrow().clone();
-    let certified = shared.cosigner.certified().borrow().clone();
+    let epochs = shared.epochs.get();
+    let certified = shared.certifier.certified().borrow().clone();
     let cosignatures = certified
         .map(|it| it.to_proto().cosignatures)
         .unwrap_or_default();

@@ -73,7 +73,7 @@ impl Core {
         loop {
             let shared = self.shared.clone();
             let remove = move || {
-                shared.cosigner.renew_view()?;
+                shared.certifier.renew_view()?;
                 Ok::<_, DataError>(shared.snapshots.versions().remove_unused()?)
             };
             if run_blocking(self.shared.receiver.io, remove).await? {

@@ -13,7 +13,7 @@ use tokio::task::JoinHandle;
 use crate::apply::installer::Installer;
 use crate::certificate_sync::CertificateSync;
 use crate::core::lag::Lag;
-use crate::cosign::Cosigner;
+use crate::cosign::{Certifier, Cosigner, KnownEpochs};
 use crate::leadership::leadership_transfer::LeadershipTransfer;
 use crate::leadership::omission::OmissionMonitor;
 use crate::ledger_state::LedgerState;
@@ -52,6 +52,8 @@ pub(crate) struct Shared {
     pub(crate) raft: RaftHandle,
     pub(crate) follower: Follower,
     pub(crate) cosigner: Arc<Cosigner>,
+    pub(crate) certifier: Arc<Certifier>,
+    pub(crate) epochs: Arc<KnownEpochs>,
     pub(crate) snapshots: Arc<Snapshots>,
     pub(crate) installer: Arc<Installer>,
     pub(crate) receiver: Arc<Receiver>,

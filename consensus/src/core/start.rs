@@ -84,7 +84,7 @@ async fn start_on_disks(config: &CoreConfig, mode: StartMode) -> Result<Shared, 
     // Raft has now applied the committed blocks again. A crash may have cost the state their certificates.
     let of_snapshot = ledger.snapshots.newest().map(|it| it.certificate.clone());
     let mut certificates = certificate.iter().chain(&of_snapshot);
-    if let Err(error) = certificates.try_for_each(|it| ledger.cosigner.adopt(it)) {
+    if let Err(error) = certificates.try_for_each(|it| ledger.cosigner.certifier.adopt(it)) {
         gossip::stop(&raft.stopped, &error);
     }
     let (publisher, leadership) = watch::channel(Leadership::default());
@@ -220,7 +220,7 @@ async fn start_raft(
     let guard = Arc::new(ErasureGuard {
         snapshots: ledger.snapshots.clone(),
         store: ledger.state.store.clone(),
-        certified: ledger.cosigner.certified(),
+        certified: ledger.cosigner.certifier.certified(),
         clock: ledger.clock.clone(),
         started: Instant::now(),
         log_throttle: LogThrottle::default(),
@@ -285,8 +285,13 @@ fn assemble(
         queue: ledger.queue.clone(),
     };
     let transfer = Arc::new(LeadershipTransfer::new(presence.clone()));
-    let (cosigner, tracker) = (ledger.cosigner.clone(), ledger.tracker.clone());
-    let omission = Arc::new(OmissionMonitor::new(presence.clone(), cosigner, tracker));
+    let certifier = ledger.cosigner.certifier.clone();
+    let epochs = ledger.cosigner.epochs.clone();
+    let omission = Arc::new(OmissionMonitor::new(
+        presence.clone(),
+        certifier.clone(),
+        ledger.tracker.clone(),
+    ));
     let submitter = Submitter {
         transfer: transfer.clone(),
         presence,
@@ -296,7 +301,7 @@ fn assemble(
         admitted: ledger.admitted,
         tracker: ledger.tracker.clone(),
         queue: ledger.queue.clone(),
-        cosigner: ledger.cosigner.clone(),
+        certifier: certifier.clone(),
         network: config.network.clone(),
         clock: ledger.clock.clone(),
         leadership: leadership.clone(),
@@ -311,7 +316,7 @@ fn assemble(
         store: store.clone(),
         snapshots: ledger.snapshots.clone(),
         applier: ledger.applier,
-        cosigner: ledger.cosigner.clone(),
+        epochs: epochs.clone(),
         raft: raft.handle.clone(),
         follower: raft.follower.clone(),
         checks: raft.checks.clone(),
@@ -319,17 +324,12 @@ fn assemble(
         meter: Arc::new(crate::meter::Meter::new(|line| tracing::info!("{line}"))),
         transfers: Arc::default(),
     };
-    let state_sender = Sender::new(
-        ledger.state.clone(),
-        ledger.cosigner.clone(),
-        raft.guard,
-        config.io,
-    );
+    let state_sender = Sender::new(ledger.state.clone(), epochs.clone(), raft.guard, config.io);
     let pages = Pages {
         me,
         chain: config.chain.clone(),
         store: store.clone(),
-        cosigner: ledger.cosigner.clone(),
+        certifier: certifier.clone(),
         snapshots: ledger.snapshots.clone(),
         stopped: stopped.clone(),
         log_throttle: LogThrottle::default(),
@@ -345,6 +345,8 @@ fn assemble(
         raft: raft.handle,
         follower: raft.follower,
         cosigner: ledger.cosigner,
+        certifier,
+        epochs,
         snapshots: ledger.snapshots,
         installer: raft.installer,
         receiver: Arc::new(receiver),
@@ -381,8 +383,8 @@ fn assemble(
 }
 
 fn rollback_check(config: &CoreConfig, ledger: &LedgerParts, raft: &RaftParts) -> RollbackCheck {
-    let is_recovering = ledger.cosigner.guard_state() == GuardState::Recovering;
-    let epochs = ledger.cosigner.epochs().borrow().clone();
+    let is_recovering = ledger.cosigner.signer.guard_state() == GuardState::Recovering;
+    let epochs = ledger.cosigner.epochs.get();
     let unanswered = others(&epochs, config.raft_id).filter(|_| !is_recovering);
     RollbackCheck {
         checks: raft.checks.clone(),
@@ -407,7 +409,7 @@ fn certified_state(config: &CoreConfig, ledger: &LedgerParts) -> CertifiedState 
         log: ledger.log.clone(),
         ledger: ledger.state.clone(),
         snapshots: ledger.snapshots.clone(),
-        cosigner: ledger.cosigner.clone(),
+        certifier: ledger.cosigner.certifier.clone(),
         io: config.io,
         wanted: watch::Sender::new(None),
         result: Mutex::default(),
@@ -449,7 +451,9 @@ fn check_member(
             Ok(())
         }
         // It learns the present members from the others.
-        MembershipStatus::NotListed if ledger.cosigner.guard_state() == GuardState::Recovering => {
+        MembershipStatus::NotListed
+            if ledger.cosigner.signer.guard_state() == GuardState::Recovering =>
+        {
             Ok(())
         }
         MembershipStatus::NotListed if epochs.has(raft_id) => Err(StartError::WrongKey { raft_id }),

@@ -93,12 +93,13 @@ fn spawn_monitors(
         raft: shared.raft.clone(),
         network: shared.network.clone(),
         transfer: shared.transfer.clone(),
-        cosigner: shared.cosigner.clone(),
+        signer: shared.cosigner.signer.clone(),
+        epochs: shared.epochs.clone(),
         durable,
         election: config.timing.election,
     };
     let quorum_monitor = QuorumMonitor {
-        epochs: shared.cosigner.epochs(),
+        epochs: shared.epochs.subscribe(),
         me: shared.me,
         raft: shared.raft.clone(),
         network: shared.network.clone(),
@@ -109,13 +110,13 @@ fn spawn_monitors(
     };
     let lag = lag::follow(
         shared.me,
-        shared.cosigner.clone(),
+        shared.certifier.clone(),
         shared.links.clone(),
         shared.lag.clone(),
     );
     let relay = Relay {
         me: shared.me,
-        cosigner: shared.cosigner.clone(),
+        certifier: shared.certifier.clone(),
         network: shared.network.clone(),
         links: shared.links.clone(),
         transfer: shared.transfer.clone(),
@@ -141,7 +142,7 @@ fn spawn_write_path(
         chain: shared.chain.clone(),
         raft: shared.raft.clone(),
         queue: shared.queue.clone(),
-        cosigner: shared.cosigner.clone(),
+        certifier: shared.certifier.clone(),
         ledger: shared.ledger.clone(),
         snapshots: shared.snapshots.clone(),
         clock: shared.clock.clone(),
@@ -167,7 +168,7 @@ fn spawn_maintenance(config: &CoreConfig, shared: &Shared) -> [JoinHandle<()>; 3
         shared.snapshots.clone(),
         shared.log.clone(),
         shared.raft.clone(),
-        shared.cosigner.certified(),
+        shared.certifier.certified(),
         config.io,
         shared.stopped.clone(),
     );
@@ -210,7 +211,7 @@ fn spawn_membership(shared: &Shared) -> [JoinHandle<()>; 3] {
 /// Removes erased bodies from this node's files.
 fn spawn_eraser(config: &CoreConfig, shared: &Shared) -> JoinHandle<()> {
     let eraser = Eraser {
-        cosigner: shared.cosigner.clone(),
+        certifier: shared.certifier.clone(),
         snapshots: shared.snapshots.clone(),
         store: shared.store.clone(),
         log: shared.log.clone(),

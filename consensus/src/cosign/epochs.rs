@@ -5,23 +5,22 @@
 //! member cosigns only headers of epochs that list its `raft_id` with its key. Raft's configuration
 //! and connections follow in `raft::membership`.
 
-use std::collections::BTreeSet;
-use std::sync::Arc;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex};
 
 use cairn_ledger::chain::Chain;
-use cairn_ledger::data::checkpoint::{self, CertifiedCheckpoint};
-use cairn_ledger::data::records;
+use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::data::state::StateError;
 use cairn_ledger::governance::epochs::{EpochError, Epochs};
 use cairn_ledger::governance::members;
 use cairn_proto::v1;
 use cairn_storage::StateStore;
-use prost::Message as _;
+use tokio::sync::watch;
 
-use super::{CosignError, Cosigner};
+use super::CosignError;
 use crate::locked;
 
-fn corrupt(error: impl ToString) -> StateError {
+pub(super) fn corrupt(error: impl ToString) -> StateError {
     StateError::Corrupt {
         place: "the changes of members".to_owned(),
         detail: error.to_string(),
@@ -63,11 +62,55 @@ pub(crate) fn others(epochs: &Epochs, me: u64) -> impl Iterator<Item = u64> {
     ids.filter(move |id| *id != me)
 }
 
-impl Cosigner {
+/// The epochs that this node knows, with their members and certified changes.
+pub(crate) struct KnownEpochs {
+    chain: Arc<Chain>,
+    store: Arc<StateStore>,
+    epochs: watch::Sender<Arc<Epochs>>,
+    learning: Mutex<()>,
+    /// By member, the newest epoch whose change it has sent to this node.
+    known_by: Mutex<BTreeMap<u64, u64>>,
+    /// The member that last mentioned an epoch that this node does not know.
+    behind: watch::Sender<Option<u64>>,
+}
+
+impl KnownEpochs {
+    /// Starts with the epochs in the state.
+    pub(super) fn open(chain: Arc<Chain>, store: Arc<StateStore>) -> Result<Self, CosignError> {
+        Ok(Self {
+            epochs: watch::Sender::new(Arc::new(stored_epochs(&chain, &store)?)),
+            chain,
+            store,
+            learning: Mutex::default(),
+            known_by: Mutex::default(),
+            behind: watch::Sender::new(None),
+        })
+    }
+
+    pub(crate) fn get(&self) -> Arc<Epochs> {
+        self.epochs.borrow().clone()
+    }
+
+    pub(crate) fn subscribe(&self) -> watch::Receiver<Arc<Epochs>> {
+        self.epochs.subscribe()
+    }
+
+    /// The member that last mentioned an epoch that this node does not know.
+    pub(crate) fn behind(&self) -> watch::Receiver<Option<u64>> {
+        self.behind.subscribe()
+    }
+
+    /// Asks the member after the one that was asked last.
+    pub(super) fn ask_next_member(&self, me: u64) {
+        let last = *self.behind.borrow();
+        let next = others(&self.get(), me).min_by_key(|id| (Some(*id) <= last, *id));
+        self.behind.send_replace(next);
+    }
+
     /// Notes that `member` mentioned an epoch that this node does not know. It will be asked for
     /// the certified changes. A node that was away must accept a new leader's connection before it
     /// can get the blocks that made that leader a member.
-    pub(crate) fn request_epochs_from(&self, member: u64) {
+    pub(crate) fn request_from(&self, member: u64) {
         self.behind.send_replace(Some(member));
     }
 
@@ -90,16 +133,6 @@ impl Cosigner {
         let stored = stored_epochs(&self.chain, &self.store)?;
         self.learn(stored.changes_after(0))
             .map_err(|error| CosignError::State(corrupt(error)))
-    }
-
-    /// Whether `epoch` lists this member with this node's key.
-    pub(super) fn cosigns_in(&self, epoch: u64) -> bool {
-        let epochs = self.epochs.borrow();
-        let listed = |set: &v1::MemberSet| {
-            let mut members = set.members.iter();
-            members.any(|m| m.raft_id == self.me && m.cosign_key == self.public)
-        };
-        epochs.set(epoch).is_some_and(listed)
     }
 
     /// If this certified block ends an epoch, adds the next one. The block must be one that this
@@ -132,45 +165,5 @@ impl Cosigner {
             self.epochs.send_replace(Arc::new(epochs));
         }
         learned.map(|_| ())
-    }
-
-    /// Takes the certificate of a recorded change from the epochs that another member has sent. It may never be
-    /// collected again: the keys that signed it may be gone, and the ledger waits until its leader has it.
-    pub(crate) fn adopt_learned_change(&self) -> Result<(), CosignError> {
-        let progress = self.progress();
-        if progress.changing <= progress.certified || progress.changing > Some(progress.tip) {
-            return Ok(());
-        }
-        let ended = members::state_of(&*self.store)?.map_or(0, |it| it.epoch.saturating_sub(1));
-        let epochs = self.epochs.borrow().clone();
-        let certificate = epochs
-            .changes_after(ended)
-            .first()
-            .and_then(|it| it.checkpoint.as_ref());
-        if let Some(certificate) = certificate {
-            return self.adopt(certificate);
-        }
-        // No message mentions the next epoch before its first checkpoint, so the others are asked in turn.
-        let last = *self.behind.borrow();
-        let next = others(&epochs, self.me).min_by_key(|id| (Some(*id) <= last, *id));
-        self.behind.send_replace(next);
-        Ok(())
-    }
-
-    /// Continues a membership change after a restart. There is no checkpoint after its block until
-    /// it is certified, so its cosignatures are collected again.
-    pub(super) fn resume_change(&self, tip: u64) -> Result<(), CosignError> {
-        let state = members::state_of(&*self.store)?.unwrap_or_default();
-        let height = state.changed_at_height;
-        if !state.pending || height == tip {
-            return Ok(());
-        }
-        let Some(header_bytes) = records::header_at(&*self.store, height)? else {
-            return Ok(());
-        };
-        let header = v1::Header::decode(header_bytes.clone()).map_err(corrupt)?;
-        let hash = checkpoint::header_hash(&header_bytes);
-        self.collect(&header, &header_bytes, &hash)?;
-        self.settle(height)
     }
 }

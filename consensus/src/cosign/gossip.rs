@@ -58,11 +58,13 @@ pub(crate) async fn send_to(
                 links.set_keys(peer, answer.keys);
                 // An invalid response, or one without a time, says nothing about the clocks.
                 if answer.clock_ms != 0 {
-                    cosigner.compare_clocks(peer, answer.clock_ms, sent_at + sent_at.elapsed() / 2);
+                    cosigner
+                        .clocks
+                        .compare(peer, answer.clock_ms, sent_at + sent_at.elapsed() / 2);
                 }
                 let Some(theirs) = answer.mine else { continue };
                 links.heights.heard(peer, theirs.height);
-                if let Err(error) = cosigner.receive(peer, &theirs) {
+                if let Err(error) = cosigner.certifier.receive(peer, &theirs) {
                     return stop(&failed, &error);
                 }
             }
@@ -88,9 +90,10 @@ pub(crate) async fn renew(cosigner: Arc<Cosigner>, every: Duration, failed: Stop
             return;
         }
         let renewed = cosigner
+            .certifier
             .adopt_learned_change()
             .and_then(|()| cosigner.renew(every));
-        if let Err(error) = renewed.and_then(|()| cosigner.keep_renewed()) {
+        if let Err(error) = renewed.and_then(|()| cosigner.certifier.keep_renewed()) {
             stop(&failed, &error);
             return;
         }

@@ -12,7 +12,7 @@ use cairn_storage::{Durability, LastSigned, LogError, LogStore, Slot};
 use serde::{Deserialize, Serialize};
 
 use super::verify::CosignatureCheck;
-use super::{CosignError, Cosigner};
+use super::{CosignError, MemberSigner};
 use crate::locked;
 use crate::peers::log_throttle::ProblemKind;
 use crate::types::{from_bytes, to_bytes};
@@ -77,7 +77,7 @@ impl GuardState {
     }
 }
 
-impl Cosigner {
+impl MemberSigner {
     pub(crate) fn guard_state(&self) -> GuardState {
         *locked(&self.guard_state)
     }
@@ -109,7 +109,7 @@ impl Cosigner {
     pub(crate) fn set_guard_resumed(&self) -> Result<(), CosignError> {
         let (held, since_ms) = (
             self.guard.held().map(|held| held.height),
-            self.clock.own_ms(),
+            self.verifier.clock.own_ms(),
         );
         self.update_guard_state(|state| match state {
             GuardState::Complete => GuardState::Resumed { held, since_ms },
@@ -134,13 +134,17 @@ impl Cosigner {
         member: u64,
         answer: &v1::RollbackCheckResponse,
     ) -> Result<bool, CosignError> {
-        if answer.epoch > self.epochs.borrow().newest().epoch {
-            self.request_epochs_from(member);
+        if answer.epoch > self.verifier.epochs.get().newest().epoch {
+            self.verifier.epochs.request_from(member);
             return Ok(false);
         }
         for notice in answer.cosigned.iter().chain(&answer.cosigned_at_start) {
-            if self.try_check(self.me, notice) != CosignatureCheck::Valid {
-                if let Some(times) = self.log_throttle.record(member, ProblemKind::Cosignature) {
+            if self.verifier.try_check(self.me, notice) != CosignatureCheck::Valid {
+                if let Some(times) = self
+                    .verifier
+                    .log_throttle
+                    .record(member, ProblemKind::Cosignature)
+                {
                     tracing::warn!(
                         member,
                         times,
@@ -197,10 +201,11 @@ impl Cosigner {
     pub(crate) fn restore_guard(&self) -> Result<(), CosignError> {
         let height = records::tip(&*self.store)?.map_or(0, |tip| tip.last_checkpoint_height);
         let bytes = records::header_at(&*self.store, height)?.unwrap_or_default();
-        let header = header::read(&self.chain.id, &bytes).map_err(|error| StateError::Corrupt {
-            place: format!("block {height}"),
-            detail: error.to_string(),
-        })?;
+        let header =
+            header::read(&self.verifier.chain.id, &bytes).map_err(|error| StateError::Corrupt {
+                place: format!("block {height}"),
+                detail: error.to_string(),
+            })?;
         self.record_in_guard(header.epoch, height, &checkpoint::header_hash(&bytes))?;
         self.set_guard_complete()
     }

@@ -19,7 +19,7 @@ use cairn_proto::v1;
 use cairn_storage::{Durability, LogError, LogStore, Slot};
 use prost::Message as _;
 
-use super::{CosignError, Cosigner, others};
+use super::{Certifier, CosignError, others};
 use crate::locked;
 use crate::peers::message_checks::clocks::MAX_AHEAD_MS;
 
@@ -149,7 +149,7 @@ impl Observer {
     }
 }
 
-impl Cosigner {
+impl Certifier {
     /// The newest cosignature of `member` that this node knows.
     pub(crate) fn observed(&self, member: u64) -> Option<v1::CosignatureNotice> {
         locked(&self.inner).observer.of(member).cloned()
@@ -165,7 +165,7 @@ impl Cosigner {
         let inner = &mut *locked(&self.inner);
         let newest = self.certified.borrow().clone();
         if let Some(newest) = newest.filter(|_| std::mem::take(&mut inner.is_renewed)) {
-            inner.observer.keep(self.guard.log(), &newest)?;
+            inner.observer.keep(&self.log, &newest)?;
         }
         Ok(())
     }
@@ -181,13 +181,13 @@ fn ledger_time(observer: &Observer, member: u64) -> u64 {
     header.map_or(0, |header| header.timestamp_ms)
 }
 
-impl Cosigner {
+impl Certifier {
     /// The latest timestamp that an honest leader may have made. Ledger time has reached it,
     /// according to blocks that this member or more than one other cosigned; or clocks had reached
     /// it, namely this member's own at its last cosignature, or the members' time since this node's
     /// start (`shown_ms`).
     pub(crate) fn latest_timestamp_ms(&self, shown_ms: u64) -> u64 {
-        let epochs = self.epochs.borrow().clone();
+        let epochs = self.epochs.get();
         let inner = locked(&self.inner);
         let others = others(&epochs, self.me);
         let mut times: Vec<u64> = others.map(|id| ledger_time(&inner.observer, id)).collect();

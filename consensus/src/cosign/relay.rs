@@ -11,7 +11,7 @@ use cairn_ledger::data::checkpoint;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 
-use super::{CosignError, Cosigner, STALE_AFTER};
+use super::{Certifier, CosignError, STALE_AFTER};
 use crate::locked;
 use crate::network::Clock as _;
 use crate::peers::log_throttle::ProblemKind;
@@ -27,7 +27,7 @@ pub(crate) struct MissingCosignatures {
     header_bytes: Bytes,
 }
 
-impl Cosigner {
+impl Certifier {
     /// The newest checkpoint, if it has waited for its certificate for `delay`, or if its
     /// certificate was not renewed for long.
     pub(crate) fn missing_cosignatures(&self, delay: Duration) -> Option<MissingCosignatures> {
@@ -40,6 +40,7 @@ impl Cosigner {
             None => inner.uncertified_since?.elapsed() >= delay,
             Some(certificate) => {
                 let age_ms = self
+                    .verifier
                     .clock
                     .now_ms()
                     .saturating_sub(certificate.latest_as_of_ms());
@@ -72,7 +73,7 @@ impl Cosigner {
         wanted: &MissingCosignatures,
         cosignatures: Vec<v1::Cosignature>,
     ) -> Result<(), CosignError> {
-        let epochs = self.epochs().borrow().clone();
+        let epochs = self.epochs.get();
         let Some(members) = epochs.set(wanted.epoch) else {
             return Ok(());
         };
@@ -86,12 +87,16 @@ impl Cosigner {
         };
         let most = members.members.len();
         for cosignature in cosignatures.into_iter().take(most).filter(is_new) {
-            let (chain, hash) = (&self.chain, &wanted.hash);
+            let (chain, hash) = (&self.verifier.chain, &wanted.hash);
             let verified = checkpoint::verify_cosignature_once(chain, members, hash, &cosignature);
             let signer = match verified {
                 Ok(signer) => signer.raft_id,
                 Err(error) => {
-                    if let Some(times) = self.log_throttle.record(by, ProblemKind::Cosignature) {
+                    if let Some(times) = self
+                        .verifier
+                        .log_throttle
+                        .record(by, ProblemKind::Cosignature)
+                    {
                         tracing::warn!(
                             member = by,
                             height = wanted.height,

@@ -66,7 +66,10 @@ impl Case {
 
     fn written(&self) {
         self.store.commit_block(&self.block.writes, b"").unwrap();
-        self.cosigner.block_applied(&self.block.header, 0).unwrap();
+        self.cosigner
+            .certifier
+            .block_applied(&self.block.header, 0)
+            .unwrap();
     }
 
     /// The cosignature of `member` for a header.
@@ -88,7 +91,7 @@ impl Case {
 
     fn receive(&self, member: u64, header: &v1::Header) {
         let notice = self.cosigned(member, header);
-        self.cosigner.receive(member, &notice).unwrap();
+        self.cosigner.certifier.receive(member, &notice).unwrap();
     }
 
     /// The block's header with another time.
@@ -118,13 +121,13 @@ fn a_checkpoint_is_signed_before_it_is_written_and_certified_after() {
     for member in [2, 3] {
         case.receive(member, &case.block.header);
     }
-    assert_eq!(cosigner.certified_height(), None);
-    assert!(cosigner.ledger.view().is_none());
-    assert_eq!(cosigner.progress().tip, 0);
+    assert_eq!(cosigner.certifier.certified_height(), None);
+    assert!(cosigner.certifier.ledger.view().is_none());
+    assert_eq!(cosigner.certifier.progress().tip, 0);
 
     case.written();
-    assert_eq!(cosigner.certified_height(), Some(1));
-    assert_eq!(cosigner.ledger.view().unwrap().height(), 1);
+    assert_eq!(cosigner.certifier.certified_height(), Some(1));
+    assert_eq!(cosigner.certifier.ledger.view().unwrap().height(), 1);
 }
 
 #[test]
@@ -135,9 +138,21 @@ fn view_and_certified_height_agree_after_either_disk_was_full() {
         case.receive(2, &case.block.header);
         case.disks[disk].set_full(true);
         let last = case.cosigned(3, &case.block.header);
-        assert!(case.cosigner.receive(3, &last).is_err(), "disk {disk}");
-        let served = case.cosigner.ledger.view().map(|view| view.height());
-        assert_eq!(served, case.cosigner.certified_height(), "disk {disk}");
+        assert!(
+            case.cosigner.certifier.receive(3, &last).is_err(),
+            "disk {disk}"
+        );
+        let served = case
+            .cosigner
+            .certifier
+            .ledger
+            .view()
+            .map(|view| view.height());
+        assert_eq!(
+            served,
+            case.cosigner.certifier.certified_height(),
+            "disk {disk}"
+        );
     }
 }
 
@@ -146,7 +161,7 @@ fn a_reader_sees_no_view_above_the_certified_height() {
     let case = Case::new();
     case.written();
     case.receive(2, &case.block.header);
-    let certified = case.cosigner.certified();
+    let certified = case.cosigner.certifier.certified();
     std::thread::scope(|scope| {
         // While this is held, the other thread cannot replace the certificate.
         let _reading = certified.borrow();
@@ -155,9 +170,9 @@ fn a_reader_sees_no_view_above_the_certified_height() {
             std::thread::yield_now();
         }
         std::thread::sleep(Duration::from_millis(50));
-        assert!(case.cosigner.ledger.view().is_none());
+        assert!(case.cosigner.certifier.ledger.view().is_none());
     });
-    assert_eq!(case.cosigner.ledger.view().unwrap().height(), 1);
+    assert_eq!(case.cosigner.certifier.ledger.view().unwrap().height(), 1);
 }
 
 #[test]
@@ -168,8 +183,8 @@ fn a_padded_header_is_neither_counted_nor_kept() {
         ..case.block.header.clone()
     };
     case.receive(2, &padded);
-    assert_eq!(case.cosigner.conflicts(), 0);
-    assert!(case.cosigner.observed(2).is_none());
+    assert_eq!(case.cosigner.certifier.conflicts(), 0);
+    assert!(case.cosigner.certifier.observed(2).is_none());
 
     // Nor a cosignature that cannot be verified yet, because its epoch is unknown.
     let later = v1::Header {
@@ -178,9 +193,13 @@ fn a_padded_header_is_neither_counted_nor_kept() {
         ..case.block.header.clone()
     };
     let mut notice = case.cosigned(2, &later);
-    let kept = || locked(&case.cosigner.inner).early.contains_key(&2);
+    let kept = || {
+        locked(&case.cosigner.certifier.inner)
+            .early
+            .contains_key(&2)
+    };
     notice.cosignature.as_mut().unwrap().signature = vec![7; 240 << 10].into();
-    case.cosigner.receive(2, &notice).unwrap();
+    case.cosigner.certifier.receive(2, &notice).unwrap();
     assert!(!kept());
     case.receive(2, &later);
     assert!(kept(), "an honest one");
@@ -191,8 +210,15 @@ fn whoever_signs_both_headers_in_either_order_is_proven_guilty_once() {
     let case = Case::new();
     let kept = || case.store.list_equivocations().unwrap().len();
     case.receive(2, &case.another());
-    assert_eq!((case.cosigner.conflicts(), kept()), (1, 0), "an alarm");
-    let reported = (case.cosigner.proofs(), case.cosigner.disagrees_at(2));
+    assert_eq!(
+        (case.cosigner.certifier.conflicts(), kept()),
+        (1, 0),
+        "an alarm"
+    );
+    let reported = (
+        case.cosigner.certifier.proofs(),
+        case.cosigner.certifier.disagrees_at(2),
+    );
     assert_eq!(reported, (0, Some(case.block.header.height)));
     case.receive(2, &case.block.header);
     assert_eq!(kept(), 1);
@@ -204,8 +230,8 @@ fn whoever_signs_both_headers_in_either_order_is_proven_guilty_once() {
         ..case.another()
     };
     case.receive(3, &third);
-    assert_eq!((case.cosigner.conflicts(), kept()), (3, 2));
-    assert_eq!(case.cosigner.proofs(), 2);
+    assert_eq!((case.cosigner.certifier.conflicts(), kept()), (3, 2));
+    assert_eq!(case.cosigner.certifier.proofs(), 2);
 }
 
 #[test]
@@ -222,7 +248,7 @@ fn who_shows_the_true_header_to_the_leader_alone_is_found_out() {
         header: case.block.header_bytes.clone(),
         cosignatures,
     };
-    case.cosigner.adopt(&certificate).unwrap();
+    case.cosigner.certifier.adopt(&certificate).unwrap();
     let kept = case.store.list_equivocations().unwrap();
     let guilty: Vec<u64> = kept.iter().map(|(of, _)| of.raft_id).collect();
     assert_eq!(guilty, [2]);
@@ -246,9 +272,9 @@ fn a_certificate_of_a_time_that_is_to_come_gives_way_once_clocks_are_corrected()
         case.cosigner.renew(Duration::from_secs(3)).unwrap();
         for member in [2, 3] {
             let notice = case.cosigned_at(member, &case.block.header, at);
-            case.cosigner.receive(member, &notice).unwrap();
+            case.cosigner.certifier.receive(member, &notice).unwrap();
         }
-        let certified = case.cosigner.certified().borrow().clone();
+        let certified = case.cosigner.certifier.certified().borrow().clone();
         certified.unwrap().latest_as_of_ms()
     };
     assert_eq!(all_sign(AHEAD), AHEAD);
@@ -256,16 +282,16 @@ fn a_certificate_of_a_time_that_is_to_come_gives_way_once_clocks_are_corrected()
     assert_eq!(all_sign(NOW + 3_000), NOW + 3_000);
     // An older cosignature that arrives late changes nothing.
     let late = case.cosigned_at(2, &case.block.header, NOW);
-    case.cosigner.receive(2, &late).unwrap();
-    let certified = case.cosigner.certified().borrow().clone();
+    case.cosigner.certifier.receive(2, &late).unwrap();
+    let certified = case.cosigner.certifier.certified().borrow().clone();
     assert_eq!(certified.unwrap().latest_as_of_ms(), NOW + 3_000);
 
     // A timestamp in the future was right if this member's clock showed that time, or if ledger
     // time has reached it.
-    let most = case.cosigner.latest_timestamp_ms(0);
+    let most = case.cosigner.certifier.latest_timestamp_ms(0);
     assert_eq!(most, AHEAD + MAX_AHEAD_MS);
     assert_eq!(
-        case.cosigner.latest_timestamp_ms(2 * AHEAD),
+        case.cosigner.certifier.latest_timestamp_ms(2 * AHEAD),
         2 * AHEAD + MAX_AHEAD_MS
     );
 }
@@ -276,7 +302,10 @@ fn what_another_member_passes_on_counts_if_it_verifies() {
     let cosigner = &case.cosigner;
     case.written();
     case.receive(2, &case.block.header);
-    let wanted = cosigner.missing_cosignatures(Duration::ZERO).unwrap();
+    let wanted = cosigner
+        .certifier
+        .missing_cosignatures(Duration::ZERO)
+        .unwrap();
     let third = case.cosigned(3, &case.block.header).cosignature.unwrap();
     let altered = v1::Cosignature {
         cosigned_at_ms: third.cosigned_at_ms + 1,
@@ -284,9 +313,17 @@ fn what_another_member_passes_on_counts_if_it_verifies() {
     };
     // The rest of the answer is ignored after the first invalid cosignature.
     let relayed = vec![altered, third.clone()];
-    cosigner.add_relayed(2, &wanted, relayed).unwrap();
-    assert_eq!(cosigner.certified_height(), None);
-    cosigner.add_relayed(2, &wanted, vec![third]).unwrap();
-    assert_eq!(cosigner.certified_height(), Some(1));
-    assert!(cosigner.missing_cosignatures(Duration::ZERO).is_none());
+    cosigner.certifier.add_relayed(2, &wanted, relayed).unwrap();
+    assert_eq!(cosigner.certifier.certified_height(), None);
+    cosigner
+        .certifier
+        .add_relayed(2, &wanted, vec![third])
+        .unwrap();
+    assert_eq!(cosigner.certifier.certified_height(), Some(1));
+    assert!(
+        cosigner
+            .certifier
+            .missing_cosignatures(Duration::ZERO)
+            .is_none()
+    );
 }

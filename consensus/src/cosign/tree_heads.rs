@@ -25,15 +25,15 @@ impl Cosigner {
         &self,
         height: u64,
     ) -> Result<Option<v1::TreeHeadSignatures>, CosignError> {
-        let newest = self.certified().borrow().clone();
+        let newest = self.certifier.certified().borrow().clone();
         if let Some(newest) = newest.filter(|newest| newest.header().height == height) {
-            return Ok(Some(self.sign_head_of(&newest)));
+            return Ok(Some(self.signer.sign_head_of(&newest)));
         }
-        let Some(kept) = self.store().checkpoint_at(height)? else {
+        let Some(kept) = self.store.checkpoint_at(height)? else {
             return Ok(None);
         };
-        let certified = self.epochs().borrow().certify(&kept).ok();
-        Ok(certified.map(|certified| self.sign_head_of(&certified)))
+        let certified = self.epochs.get().certify(&kept).ok();
+        Ok(certified.map(|certified| self.signer.sign_head_of(&certified)))
     }
 }
 
@@ -45,7 +45,7 @@ pub(crate) async fn ask(
 ) -> Result<Vec<v1::TreeHeadSignatures>, CosignError> {
     let own = cosigner.sign_tree_head(height)?;
     let request = RequestKind::TreeHead.frame(&v1::TreeHeadRequest { height }.encode_to_vec());
-    let epochs = cosigner.epochs().borrow().clone();
+    let epochs = cosigner.epochs.get();
     let answers = others(&epochs, cosigner.me).map(|member| {
         let call = network.call(member, Lane::Control, request.clone());
         async {

@@ -1,11 +1,15 @@
 //! Verifies a cosignature that another member sent, before it is stored or counted.
 
+use std::sync::Arc;
+
+use cairn_ledger::chain::Chain;
 use cairn_ledger::data::{checkpoint, header};
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 
-use super::Cosigner;
-use crate::peers::log_throttle::ProblemKind;
+use super::KnownEpochs;
+use crate::peers::log_throttle::{LogThrottle, ProblemKind};
+use crate::peers::members_clock::MembersClock;
 use crate::peers::message_checks::Bounds;
 
 /// The result of checking a cosignature.
@@ -17,7 +21,28 @@ pub(super) enum CosignatureCheck {
     UnknownEpoch,
 }
 
-impl Cosigner {
+/// What a cosignature is checked against.
+pub(super) struct Verifier {
+    pub(super) chain: Arc<Chain>,
+    pub(super) clock: Arc<MembersClock>,
+    pub(super) epochs: Arc<KnownEpochs>,
+    pub(super) log_throttle: LogThrottle,
+}
+
+impl Verifier {
+    pub(super) fn new(
+        chain: Arc<Chain>,
+        clock: Arc<MembersClock>,
+        epochs: Arc<KnownEpochs>,
+    ) -> Self {
+        Self {
+            chain,
+            clock,
+            epochs,
+            log_throttle: LogThrottle::default(),
+        }
+    }
+
     /// Checks that `notice` is a valid cosignature of `member` for the header in it.
     pub(super) fn check(&self, member: u64, notice: &v1::CosignatureNotice) -> CosignatureCheck {
         let checked = self.try_check(member, notice);
@@ -55,7 +80,7 @@ impl Cosigner {
         if !agrees || !checkpoint::is_well_formed(cosignature) {
             return CosignatureCheck::Invalid;
         }
-        let epochs = self.epochs.borrow().clone();
+        let epochs = self.epochs.get();
         let Some(members) = epochs.set(header.epoch) else {
             return CosignatureCheck::UnknownEpoch;
         };

@@ -27,7 +27,7 @@ use openraft::async_runtime::watch::WatchReceiver as _;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use crate::cosign::{Cosigner, others};
+use crate::cosign::{Certifier, others};
 use crate::locked;
 use crate::network::Lane;
 use crate::peers::deposed::DEPOSED_FOR;
@@ -47,7 +47,7 @@ const ACCUSATION_LASTS: Duration = Duration::from_secs(2);
 /// Judges the leader by the overdue entries.
 pub(crate) struct OmissionMonitor {
     presence: Presence,
-    cosigner: Arc<Cosigner>,
+    certifier: Arc<Certifier>,
     tracker: Arc<Tracker>,
     /// For each member, the leader that it last accused, and when.
     accusations: Mutex<BTreeMap<u64, (u64, Instant)>>,
@@ -62,10 +62,14 @@ struct LogEnds {
 }
 
 impl OmissionMonitor {
-    pub(crate) fn new(presence: Presence, cosigner: Arc<Cosigner>, tracker: Arc<Tracker>) -> Self {
+    pub(crate) fn new(
+        presence: Presence,
+        certifier: Arc<Certifier>,
+        tracker: Arc<Tracker>,
+    ) -> Self {
         Self {
             presence,
-            cosigner,
+            certifier,
             tracker,
             accusations: Mutex::default(),
             omissions: AtomicU64::new(0),
@@ -98,7 +102,7 @@ impl OmissionMonitor {
             };
             let synced = durable.borrow().next;
             let counts =
-                self.keeps_up(&mut log, synced) && !self.cosigner.progress().tail_too_long();
+                self.keeps_up(&mut log, synced) && !self.certifier.progress().tail_too_long();
             if let Some(leader) = leader.filter(|leader| !deposed.contains(*leader)) {
                 led_at = Instant::now();
                 if counts && leader != self.presence.me {
@@ -118,7 +122,7 @@ impl OmissionMonitor {
                 let request = RequestKind::Accusation.frame(&leader.to_be_bytes());
                 tell_followers(
                     &self.presence,
-                    &self.cosigner,
+                    &self.certifier,
                     leader,
                     Lane::Control,
                     &request,
@@ -173,7 +177,7 @@ impl OmissionMonitor {
     }
 
     fn depose_if_majority(&self, leader: u64, entry: &Hash) {
-        let epochs = self.cosigner.epochs().borrow().clone();
+        let epochs = self.certifier.epochs.get();
         let members = &epochs.newest().members;
         let accusations = locked(&self.accusations);
         let accuses = |id: &u64| {
@@ -205,12 +209,12 @@ impl OmissionMonitor {
 /// Sends `request` to all other members except `leader`, without waiting. Their responses and refusals are ignored.
 pub(crate) fn tell_followers(
     presence: &Presence,
-    cosigner: &Cosigner,
+    certifier: &Certifier,
     leader: u64,
     lane: Lane,
     request: &Bytes,
 ) {
-    let epochs = cosigner.epochs().borrow().clone();
+    let epochs = certifier.epochs.get();
     let deadline = presence.links.limits.deadline();
     for member in others(&epochs, presence.me).filter(|member| *member != leader) {
         let (network, request) = (presence.network.clone(), request.clone());

@@ -19,7 +19,7 @@ use prost::Message as _;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use crate::cosign::{CosignError, Cosigner, MissingCosignatures, gossip, others};
+use crate::cosign::{Certifier, CosignError, MissingCosignatures, gossip, others};
 use crate::leadership::leadership_transfer::LeadershipTransfer;
 use crate::network::{Lane, Network};
 use crate::peers::links::Links;
@@ -41,7 +41,7 @@ const TRANSFER_COOLDOWN: Duration = Duration::from_secs(10);
 /// Asks other members for cosignatures that this one lacks.
 pub(crate) struct Relay {
     pub(crate) me: u64,
-    pub(crate) cosigner: Arc<Cosigner>,
+    pub(crate) certifier: Arc<Certifier>,
     pub(crate) network: Arc<dyn Network>,
     pub(crate) links: Arc<Links>,
     pub(crate) transfer: Arc<LeadershipTransfer>,
@@ -60,7 +60,7 @@ impl Relay {
         loop {
             tokio::time::sleep(pause).await;
             let others: BTreeSet<u64> = {
-                let epochs = self.cosigner.epochs();
+                let epochs = self.certifier.epochs.subscribe();
                 let epochs = epochs.borrow();
                 others(&epochs, self.me).collect()
             };
@@ -71,7 +71,7 @@ impl Relay {
             } else {
                 SHORT_TIMEOUT
             };
-            let Some(wanted) = self.cosigner.missing_cosignatures(delay) else {
+            let Some(wanted) = self.certifier.missing_cosignatures(delay) else {
                 continue;
             };
             if wanted.certified {
@@ -131,7 +131,7 @@ impl Relay {
                 continue;
             };
             let cosignatures = answer.cosignatures;
-            self.cosigner.add_relayed(member, wanted, cosignatures)?;
+            self.certifier.add_relayed(member, wanted, cosignatures)?;
             if self.transfer.accepts(member) {
                 reaches.push((member, answer.reached.into_iter().collect()));
             }
@@ -141,11 +141,11 @@ impl Relay {
 
     /// The member that should lead instead of this leader, if it cannot get certificates.
     fn better_connected(&self, others: &[Reach]) -> Option<u64> {
-        let waits = self.cosigner.uncertified_for();
+        let waits = self.certifier.uncertified_for();
         if waits.is_none_or(|waits| waits < TRANSFER_AFTER) {
             return None;
         }
-        let epochs = self.cosigner.epochs().borrow().clone();
+        let epochs = self.certifier.epochs.get();
         better_connected(epochs.newest(), &(self.me, self.links.reached()), others)
     }
 }

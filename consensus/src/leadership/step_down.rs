@@ -22,7 +22,7 @@ use prost::Message as _;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use crate::cosign::Cosigner;
+use crate::cosign::{KnownEpochs, MemberSigner};
 use crate::leadership::leadership_transfer::LeadershipTransfer;
 use crate::network::{Lane, Network, NetworkError};
 use crate::peers::request_kind::RequestKind;
@@ -44,7 +44,8 @@ pub(crate) struct LeaderMonitor {
     pub(crate) raft: RaftHandle,
     pub(crate) network: Arc<dyn Network>,
     pub(crate) transfer: Arc<LeadershipTransfer>,
-    pub(crate) cosigner: Arc<Cosigner>,
+    pub(crate) signer: Arc<MemberSigner>,
+    pub(crate) epochs: Arc<KnownEpochs>,
     pub(crate) snapshots: Arc<Snapshots>,
     pub(crate) durable: watch::Receiver<Durable>,
     /// The shortest and the longest election timeout.
@@ -130,7 +131,7 @@ impl LeaderMonitor {
             }
             let next = self.durable.borrow().next;
             let syncing = synced.since((committed >= Some(next)).then_some(next));
-            let recording = recorded.since(self.cosigner.recording());
+            let recording = recorded.since(self.signer.recording());
             let hangs = syncing.max(recording) >= self.election.1;
             let slow =
                 log.with(committed, next) >= self.election.1 && Instant::now() >= cooldown_end;
@@ -144,7 +145,7 @@ impl LeaderMonitor {
     async fn majority_answers(&self, others: &[u64]) -> bool {
         // The shortest request that members with all versions answer: for changes after the epoch
         // that this node knows.
-        let known_epoch = self.cosigner.epochs().borrow().newest().epoch;
+        let known_epoch = self.epochs.get().newest().epoch;
         let probe = v1::EpochsRequest { known_epoch }.encode_to_vec();
         let probe = RequestKind::Epochs.frame(&probe);
         let mut asked: FuturesUnordered<_> = others

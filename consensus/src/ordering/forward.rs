@@ -98,7 +98,7 @@ impl Submitter {
     /// Replaces each refusal of the leader by what this node can confirm.
     fn confirm(&self, batch: &[Arc<PendingEntry>], answers: Vec<Answer>) -> Vec<Answer> {
         let is_overloaded = self.tracker.waiting_time.is_overloaded();
-        let tail_too_long = self.cosigner.progress().tail_too_long();
+        let tail_too_long = self.certifier.progress().tail_too_long();
         // The leader also refuses an author's entries after a refused one.
         let mut at_fault = HashMap::new();
         let confirmed = |(entry, answer): (&Arc<PendingEntry>, Answer)| {

@@ -14,7 +14,7 @@ use cairn_proto::v1::{self, RejectReason};
 use cairn_storage::StateStore;
 use prost::Message as _;
 
-use crate::cosign::Cosigner;
+use crate::cosign::Certifier;
 use crate::leadership::leadership_transfer::LeadershipTransfer;
 use crate::peers::liveness::Liveness;
 use crate::pending::entry::PendingEntry;
@@ -50,7 +50,7 @@ pub(super) fn without_approval(entry: &Admitted, store: &StateStore) -> SubmitRe
 pub(super) fn check(
     entry: &PendingEntry,
     term: u64,
-    cosigner: &Cosigner,
+    certifier: &Certifier,
     presence: &Presence,
     transfer: &Arc<LeadershipTransfer>,
 ) -> Result<(), SubmitRejected> {
@@ -58,12 +58,12 @@ pub(super) fn check(
     let Some(next) = next.filter(|_| !presence.queue.contains(&entry.id)) else {
         return Ok(());
     };
-    let store = cosigner.store();
+    let store = certifier.store();
     if !presence.has_applied_earlier_terms() {
         // The log may already hold this change.
         return Err(SubmitRejected::NoLeader);
     }
-    let epochs = cosigner.epochs().borrow().clone();
+    let epochs = certifier.epochs.get();
     // A recorded change may get its certificate before this one is applied.
     let recorded = members::newest(store).ok().flatten();
     let current = recorded.as_ref().unwrap_or(epochs.newest());

@@ -91,7 +91,7 @@ impl Submitter {
         let request = RequestKind::Overdue.frame(&encoded.collect::<Vec<_>>().concat());
         tell_followers(
             &self.presence,
-            &self.cosigner,
+            &self.certifier,
             leader,
             Lane::Append,
             &request,

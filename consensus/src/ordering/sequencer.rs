@@ -31,7 +31,7 @@ use openraft::impls::ProgressResponder;
 use prost::Message as _;
 use tokio::time::Instant;
 
-use crate::cosign::Cosigner;
+use crate::cosign::Certifier;
 use crate::ledger_state::LedgerState;
 use crate::network::Clock;
 use crate::ordering::collect::Collector;
@@ -71,7 +71,7 @@ pub(crate) struct Sequencer {
     pub(crate) chain: Arc<Chain>,
     pub(crate) raft: RaftHandle,
     pub(crate) queue: Arc<Queue>,
-    pub(crate) cosigner: Arc<Cosigner>,
+    pub(crate) certifier: Arc<Certifier>,
     pub(crate) ledger: Arc<LedgerState>,
     pub(crate) snapshots: Arc<Snapshots>,
     pub(crate) clock: Arc<dyn Clock>,
@@ -100,7 +100,7 @@ struct LeaderTerm {
 impl Sequencer {
     /// Runs until the runtime ends.
     pub(crate) async fn run(self, mut leadership: tokio::sync::watch::Receiver<Leadership>) {
-        let mut certified = self.cosigner.certified();
+        let mut certified = self.certifier.certified();
         let mut in_flight = FuturesUnordered::new();
         let mut leader_term = LeaderTerm::default();
         let mut hold_until = Instant::now();
@@ -126,7 +126,7 @@ impl Sequencer {
                 _ => in_flight < MAX_IN_FLIGHT && self.queue.bytes() >= LONG_PROPOSAL,
             };
             while pause.is_none() && leader_term.term.is_some() && has_room(in_flight.len()) {
-                let entries = if self.cosigner.progress().tail_too_long() {
+                let entries = if self.certifier.progress().tail_too_long() {
                     Vec::new()
                 } else {
                     let room = self.max_bytes.saturating_sub(PROPOSAL_OVERHEAD);
@@ -226,7 +226,7 @@ impl Sequencer {
     /// When to propose an empty checkpoint: for blocks that no checkpoint covers, or for the rules. Those
     /// for the rules wait for each other's certificates, so that they cannot pile up.
     fn empty_checkpoint_due(&self, leader_term: &mut LeaderTerm, nothing_in_flight: bool) -> Due {
-        let progress = self.cosigner.progress();
+        let progress = self.certifier.progress();
         if !nothing_in_flight || !(progress.uncovered() || progress.settled()) {
             return Due::Never;
         }
@@ -268,7 +268,7 @@ impl Sequencer {
         };
         let awaited = leader_term.awaited || entries.iter().any(|(_, entry)| entry.awaited);
         let due =
-            self.cosigner.progress().settled() && (awaited || none_within(BETWEEN_CHECKPOINTS));
+            self.certifier.progress().settled() && (awaited || none_within(BETWEEN_CHECKPOINTS));
         first
             || entries.is_empty()
             || ends_long
@@ -286,12 +286,12 @@ impl Sequencer {
         let checkpoint = self.wants_checkpoint(leader_term, &entries);
         let followers_wait = checkpoint || entries.iter().any(|(_, entry)| entry.forwarded);
         self.notices.proposed(followers_wait, in_flight);
-        let newest = self.cosigner.certified().borrow().clone();
+        let newest = self.certifier.certified().borrow().clone();
         let certificate = newest.and_then(|newest| {
             let mark = (newest.header().height, newest.latest_as_of_ms());
             // The certificate of a membership change is repeated until it is in the chain, because
             // an earlier proposal with it may have been lost.
-            let awaited = self.cosigner.progress().changing == Some(mark.0);
+            let awaited = self.certifier.progress().changing == Some(mark.0);
             (mark > leader_term.certificate || awaited).then(|| {
                 leader_term.certificate = mark;
                 newest.to_proto()

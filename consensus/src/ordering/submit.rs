@@ -26,7 +26,7 @@ use tokio::time::Instant;
 
 use super::member_check;
 use super::recent_reads::RecentReads;
-use crate::cosign::Cosigner;
+use crate::cosign::Certifier;
 use crate::leadership::leadership_transfer::LeadershipTransfer;
 use crate::network::{Clock, Network};
 use crate::peers::log_throttle::{LogThrottle, ProblemKind};
@@ -48,7 +48,7 @@ pub(crate) struct Submitter {
     pub(crate) admitted: Arc<AdmittedCache>,
     pub(crate) tracker: Arc<Tracker>,
     pub(crate) queue: Arc<Queue>,
-    pub(crate) cosigner: Arc<Cosigner>,
+    pub(crate) certifier: Arc<Certifier>,
     pub(crate) network: Arc<dyn Network>,
     pub(crate) presence: Presence,
     pub(crate) transfer: Arc<LeadershipTransfer>,
@@ -177,7 +177,7 @@ impl Submitter {
         };
         let prepared = request.entries.into_iter().map(prepare);
         // Verified first, the entries are queued together, and get into one block. Under overload, the work may be in vain.
-        if self.queue.bytes() >= LONG_PROPOSAL || self.cosigner.progress().tail_too_long() {
+        if self.queue.bytes() >= LONG_PROPOSAL || self.certifier.progress().tail_too_long() {
             self.push_all(prepared, term)
         } else {
             self.push_all(Vec::from_iter(prepared).into_iter(), term)
@@ -202,10 +202,16 @@ impl Submitter {
         entries: impl ExactSizeIterator<Item = Result<Option<Arc<PendingEntry>>, SubmitRejected>>,
         term: u64,
     ) -> Vec<Answer> {
-        let (count, progress) = (entries.len(), self.cosigner.progress());
+        let (count, progress) = (entries.len(), self.certifier.progress());
         let push = |entry: Option<Arc<PendingEntry>>| {
             let Some(entry) = entry else { return Ok(()) };
-            member_check::check(&entry, term, &self.cosigner, &self.presence, &self.transfer)?;
+            member_check::check(
+                &entry,
+                term,
+                &self.certifier,
+                &self.presence,
+                &self.transfer,
+            )?;
             self.queue.push(&entry, term, &progress)
         };
         let mut answers = Vec::with_capacity(count);

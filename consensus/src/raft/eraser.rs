@@ -23,7 +23,7 @@ use std::time::Duration;
 use cairn_ledger::apps::health_codes::code::erasures::Sweep;
 use cairn_storage::{LogStore, StateStore, erased};
 
-use crate::cosign::Cosigner;
+use crate::cosign::Certifier;
 use crate::damage::{DataError, is_damage};
 use crate::network::Clock;
 use crate::raft::erasure_guard::has_erased_body;
@@ -50,7 +50,7 @@ type Searched = ((u64, u64), Option<u64>);
 /// The task that finishes erasures.
 #[derive(Clone)]
 pub(crate) struct Eraser {
-    pub(crate) cosigner: Arc<Cosigner>,
+    pub(crate) certifier: Arc<Certifier>,
     pub(crate) snapshots: Arc<Snapshots>,
     pub(crate) store: Arc<StateStore>,
     pub(crate) log: Arc<LogStore>,
@@ -193,7 +193,7 @@ impl Eraser {
             }
             while self.store.erased_bodies_are_readable() {
                 erasures.set_step(ErasureStep::Readers);
-                let renew = |this: &Self| this.cosigner.renew_view().map_err(DataError::from);
+                let renew = |this: &Self| this.certifier.renew_view().map_err(DataError::from);
                 self.blocking(renew).await?;
                 tokio::time::sleep(POLL_INTERVAL).await;
             }

@@ -64,16 +64,16 @@ impl MembershipFollower {
     }
 
     fn members(&self) -> Arc<Epochs> {
-        self.cosigner.epochs().borrow().clone()
+        self.cosigner.epochs.get()
     }
 
     /// Adapts Raft's configuration while this node leads and is a member.
     async fn align(self) {
-        let mut epochs = self.cosigner.epochs();
+        let mut epochs = self.cosigner.epochs.subscribe();
         let mut voting = None;
         let mut prepared = PreparedCache::default();
         loop {
-            prepared.refresh(&self.store, self.cosigner.progress().tip);
+            prepared.refresh(&self.store, self.cosigner.certifier.progress().tip);
             let moved = self.reconcile(&mut voting, &prepared).await;
             if !moved {
                 tokio::select! {
@@ -158,7 +158,7 @@ impl MembershipFollower {
     /// change still get it, because they may need it to learn of the change. The nodes of a prepared
     /// change get it, because they need the newest certificate to finish an erasure.
     async fn send_cosignatures(self) {
-        let mut epochs = self.cosigner.epochs();
+        let mut epochs = self.cosigner.epochs.subscribe();
         let mut reachable = self.reachable.subscribe();
         let mut current = BTreeSet::new();
         let mut tasks = JoinSet::new();
@@ -196,7 +196,7 @@ impl MembershipFollower {
     /// Asks members that mentioned an unknown epoch for the certified changes.
     async fn fetch_epochs(self) {
         let log_throttle = LogThrottle::default();
-        let mut behind = self.cosigner.behind();
+        let mut behind = self.cosigner.epochs.behind();
         while behind.changed().await.is_ok() {
             let Some(peer) = *behind.borrow_and_update() else {
                 continue;
@@ -210,7 +210,7 @@ impl MembershipFollower {
                 continue;
             };
             let changes = v1::EpochsResponse::decode(&answer[..]).unwrap_or_default();
-            if let Err(error) = self.cosigner.learn(&changes.epoch_changes)
+            if let Err(error) = self.cosigner.epochs.learn(&changes.epoch_changes)
                 && let Some(times) = log_throttle.record(peer, ProblemKind::Members)
             {
                 tracing::warn!(

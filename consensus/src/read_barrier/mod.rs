@@ -23,7 +23,7 @@ use tokio::sync::watch;
 use self::reports::{Reports, is_in_every_quorum};
 pub use self::rounds::ReadBarrierError;
 use self::rounds::{Members, Rounds};
-use crate::cosign::{Cosigner, next_epoch, others};
+use crate::cosign::{Certifier, MemberSigner, next_epoch, others};
 use crate::ledger_state::LedgerState;
 use crate::network::{Lane, Network};
 use crate::peers::request_kind::RequestKind;
@@ -34,7 +34,8 @@ use crate::stop::{StopCause, StopSignal};
 pub(crate) struct ReadBarrier {
     node_keys: NodeKeys,
     ledger: Arc<LedgerState>,
-    cosigner: Arc<Cosigner>,
+    signer: Arc<MemberSigner>,
+    certifier: Arc<Certifier>,
     network: Arc<dyn Network>,
     /// Whether the rollback check lets this node sign.
     ready: watch::Receiver<bool>,
@@ -49,7 +50,8 @@ impl ReadBarrier {
         ReadBarrier {
             node_keys: check.node_keys.clone(),
             ledger,
-            cosigner: check.cosigner.clone(),
+            signer: check.cosigner.signer.clone(),
+            certifier: check.cosigner.certifier.clone(),
             network: check.network.clone(),
             ready: check.ready.subscribe(),
             stopped: check.stopped.clone(),
@@ -68,7 +70,7 @@ impl ReadBarrier {
 
     /// Runs the rounds that reads ask for, until the runtime ends.
     pub(crate) async fn run(self: Arc<Self>) {
-        self.rounds.run(&*self, self.cosigner.certified()).await;
+        self.rounds.run(&*self, self.certifier.certified()).await;
     }
 
     /// The highest block that this member has signed. `None`: the sign guard may lack a signature of the member.
@@ -76,7 +78,7 @@ impl ReadBarrier {
         let is_intact = matches!(self.stopped.cause(), None | Some(StopCause::DiskFull));
         let is_member = self.node_keys.is_in(self.epochs().newest());
         let counts = *self.ready.borrow() && is_intact && is_member;
-        counts.then(|| self.cosigner.signed_height())
+        counts.then(|| self.signer.signed_height())
     }
 
     /// Whether members may still run a release that does not know the question. That ends as soon as the change of
@@ -110,7 +112,7 @@ impl ReadBarrier {
     }
 
     fn epochs(&self) -> Arc<Epochs> {
-        self.cosigner.known_epochs()
+        self.certifier.epochs.get()
     }
 
     /// The height of the view, if the newest members certify the next block. Otherwise the view lacks a change of members.

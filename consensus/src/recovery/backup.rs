@@ -72,14 +72,14 @@ pub enum StageError {
 /// and no body that one of them erased.
 pub(crate) async fn stage_running(node: &CertifiedState) -> Result<v1::Checkpoint, StageError> {
     let erasures = &node.snapshots.erasures;
-    let certified = node.cosigner.certified_height();
+    let certified = node.certifier.certified_height();
     let erasure = certified.and_then(|height| erasures.newest_up_to(height));
     let until = Instant::now() + TIMEOUT;
     let mut staged = None;
     loop {
         let (snapshots, store) = (node.snapshots.clone(), node.ledger.store.clone());
         let mut waits_for = StageError::Rebuilding;
-        if node.cosigner.uncertified_for() >= Some(STALLED_AFTER) {
+        if node.certifier.uncertified_for() >= Some(STALLED_AFTER) {
             if let Some((state, certified)) = node.request()? {
                 let stage = move || {
                     snapshots.versions().stage_backup(&*state.disk())?;
@@ -109,7 +109,7 @@ pub(crate) async fn stage_running(node: &CertifiedState) -> Result<v1::Checkpoin
             }
         }
         if Instant::now() >= until {
-            let certified = node.cosigner.certified_height();
+            let certified = node.certifier.certified_height();
             return Err(certified.map_or(StageError::NothingCertified, |_| waits_for));
         }
         tokio::time::sleep(POLL_INTERVAL).await;

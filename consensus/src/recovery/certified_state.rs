@@ -14,7 +14,7 @@ use tokio::sync::watch;
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 
-use crate::cosign::Cosigner;
+use crate::cosign::Certifier;
 use crate::damage::DataError;
 use crate::ledger_state::LedgerState;
 use crate::locked;
@@ -36,7 +36,7 @@ pub(crate) struct CertifiedState {
     pub(crate) log: Arc<LogStore>,
     pub(crate) ledger: Arc<LedgerState>,
     pub(crate) snapshots: Arc<Snapshots>,
-    pub(crate) cosigner: Arc<Cosigner>,
+    pub(crate) certifier: Arc<Certifier>,
     pub(crate) io: Io,
     /// The height for which a backup has asked last.
     pub(crate) wanted: watch::Sender<Option<u64>>,
@@ -47,7 +47,7 @@ pub(crate) struct CertifiedState {
 impl CertifiedState {
     /// Asks for the state of the newest certified block. `None`: it is not there yet.
     pub(crate) fn request(&self) -> Result<Option<Rebuilt>, DataError> {
-        let newest = self.cosigner.certified_height();
+        let newest = self.certifier.certified_height();
         self.wanted.send_replace(newest);
         let result = locked(&self.result).clone();
         let result = result.filter(|(height, _)| Some(*height) == newest);
@@ -61,7 +61,7 @@ impl CertifiedState {
         let height_of = |newest: &Option<Arc<CertifiedCheckpoint>>| {
             newest.as_ref().map(|newest| newest.header().height)
         };
-        let mut certified = self.cosigner.certified();
+        let mut certified = self.certifier.certified();
         loop {
             let newest = certified.borrow().clone();
             let height = height_of(&newest);
@@ -90,7 +90,7 @@ impl CertifiedState {
         if lacks_view() {
             // The map hides erased bodies, so reads need not wait for their removal.
             let serve = move |this: &Self, state: StateStore, _: &_| {
-                this.cosigner.serve_rebuilt(height, state.snapshot()?);
+                this.certifier.serve_rebuilt(height, state.snapshot()?);
                 Ok(())
             };
             self.rebuild_for(&certified, serve).await;

@@ -184,6 +184,7 @@ pub(super) async fn run(check: &RollbackCheck) -> Result<(), Failure> {
         for (height, hash) in own.chain(theirs).filter(|(_, hash)| !hash.is_empty()) {
             if check
                 .cosigner
+                .signer
                 .hash_at(height)?
                 .is_none_or(|ours| ours.to_bytes() != hash)
             {
@@ -192,10 +193,10 @@ pub(super) async fn run(check: &RollbackCheck) -> Result<(), Failure> {
         }
     }
     reach_newest_change(check).await?;
-    let recorded = members::newest(check.cosigner.store()).map_err(CosignError::from)?;
+    let recorded = members::newest(check.cosigner.certifier.store()).map_err(CosignError::from)?;
     recorded.map_or(Ok(()), |set| check_recorded(&set, check.checks.me))?;
 
-    check.cosigner.restore_guard()?;
+    check.cosigner.signer.restore_guard()?;
     check.take_part(term).await?;
     check.recovery.send_replace(None);
     tracing::info!(took = ?check.started.elapsed(), "recovered; this node votes and cosigns");
@@ -205,7 +206,7 @@ pub(super) async fn run(check: &RollbackCheck) -> Result<(), Failure> {
 /// Waits for the block of the newest certified change of members. On a history without it, this node would sign in an
 /// earlier epoch, whose policy it has not checked, and whose members it may not have asked.
 async fn reach_newest_change(check: &RollbackCheck) -> Result<(), Failure> {
-    let epochs = check.cosigner.epochs().borrow().clone();
+    let epochs = check.cosigner.epochs.get();
     let change = epochs
         .changes_after(0)
         .last()
@@ -215,7 +216,7 @@ async fn reach_newest_change(check: &RollbackCheck) -> Result<(), Failure> {
     };
     let height = change.header().height;
     loop {
-        match check.cosigner.hash_at(height)? {
+        match check.cosigner.signer.hash_at(height)? {
             Some(ours) if ours == change.header_hash() => return Ok(()),
             Some(_) => return Err(Refusal::OtherChange(height).into()),
             None => tokio::time::sleep(POLL_INTERVAL).await,
@@ -228,7 +229,7 @@ async fn ask_all(check: &RollbackCheck) -> Result<Survey<'_>, Failure> {
     let (mut survey, mut heard) = (Survey::new(check), BTreeMap::new());
     loop {
         let unanswered = survey.unanswered();
-        let epochs = check.cosigner.epochs().borrow().clone();
+        let epochs = check.cosigner.epochs.get();
         let counts = (heard.len(), survey.others().len());
         check_conditions(&epochs, &check.node_keys, counts)?;
         if unanswered.is_empty() {

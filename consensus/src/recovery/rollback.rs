@@ -66,7 +66,7 @@ pub enum ResumeError {
 impl RollbackCheck {
     /// Asks the others, and then lets the node take part, or stops it.
     pub(crate) async fn run(self: Arc<Self>) {
-        let result = if self.cosigner.guard_state() == GuardState::Recovering {
+        let result = if self.cosigner.signer.guard_state() == GuardState::Recovering {
             lost_disk::run(&self).await
         } else {
             self.check().await
@@ -84,7 +84,7 @@ impl RollbackCheck {
     }
 
     async fn check(&self) -> Result<(), Failure> {
-        self.cosigner.guard_state().check()?;
+        self.cosigner.signer.guard_state().check()?;
         let mut survey = Survey::new(self);
         let (mut vouched, mut warned) = (self.vouched.subscribe(), false);
         loop {
@@ -107,7 +107,7 @@ impl RollbackCheck {
                     "the operator confirmed that this node's disk was not restored; the node votes and cosigns, and \
                      continues its rollback check"
                 );
-                self.cosigner.set_guard_resumed()?;
+                self.cosigner.signer.set_guard_resumed()?;
                 self.take_part(survey.term()).await?;
                 continue;
             }
@@ -135,7 +135,7 @@ impl RollbackCheck {
         tokio::time::timeout(self.deadline, of_the_rest)
             .await
             .unwrap_or(Ok(()))?;
-        self.cosigner.set_guard_complete()?;
+        self.cosigner.signer.set_guard_complete()?;
         let (term, took) = (survey.term(), self.started.elapsed());
         tracing::info!(
             term,
@@ -151,7 +151,7 @@ impl RollbackCheck {
 
     /// Whether the operator may vouch for the disk now.
     pub(crate) fn may_resume(&self) -> Result<(), ResumeError> {
-        let epochs = self.cosigner.epochs().borrow().clone();
+        let epochs = self.cosigner.epochs.get();
         let members = epochs.newest().members.len();
         let answering = members.saturating_sub(self.unanswered.borrow().len());
         let is_detect_only = epochs
@@ -161,7 +161,7 @@ impl RollbackCheck {
         let has_usual_answers = answering > needed(members.saturating_sub(1));
         if !(is_detect_only || self.is_copy && has_usual_answers) {
             Err(ResumeError::Policy)
-        } else if self.cosigner.last_signed().is_none() || self.recovery.borrow().is_some() {
+        } else if self.cosigner.signer.last_signed().is_none() || self.recovery.borrow().is_some() {
             Err(ResumeError::EmptyFolder)
         } else if 2 * answering <= members {
             Err(ResumeError::NoMajority { answering, members })

@@ -42,7 +42,7 @@ impl<'a> Survey<'a> {
     pub(super) fn new(check: &'a RollbackCheck) -> Self {
         Self {
             check,
-            epochs: check.cosigner.epochs(),
+            epochs: check.cosigner.epochs.subscribe(),
             calls: FuturesUnordered::new(),
             asked: BTreeMap::new(),
             disagreeing: BTreeSet::new(),
@@ -101,7 +101,7 @@ impl<'a> Survey<'a> {
             }
             return Ok(None);
         }
-        let is_valid = self.check.cosigner.check_answer(member, &answer)?;
+        let is_valid = self.check.cosigner.signer.check_answer(member, &answer)?;
         Ok(is_valid.then_some((member, answer)))
     }
 }

@@ -15,7 +15,7 @@ use tokio::sync::Notify;
 use tokio::time::{Instant, sleep, sleep_until};
 
 use super::messages::{MAX_PART_BYTES, MAX_PART_RECORDS, Offer, Part, Request, patience, time_for};
-use crate::cosign::Cosigner;
+use crate::cosign::KnownEpochs;
 use crate::damage::DataError;
 use crate::ledger_state::LedgerState;
 use crate::locked;
@@ -45,7 +45,7 @@ struct Transfer {
 /// Answers the requests of members that repair their state.
 pub(crate) struct Sender {
     ledger: Arc<LedgerState>,
-    cosigner: Arc<Cosigner>,
+    epochs: Arc<KnownEpochs>,
     guard: Arc<ErasureGuard>,
     io: Io,
     transfers: Mutex<BTreeMap<u64, Transfer>>,
@@ -57,13 +57,13 @@ pub(crate) struct Sender {
 impl Sender {
     pub(crate) fn new(
         ledger: Arc<LedgerState>,
-        cosigner: Arc<Cosigner>,
+        epochs: Arc<KnownEpochs>,
         guard: Arc<ErasureGuard>,
         io: Io,
     ) -> Sender {
         Sender {
             ledger,
-            cosigner,
+            epochs,
             guard,
             io,
             transfers: Mutex::default(),
@@ -113,7 +113,7 @@ impl Sender {
         let view = self.ledger.view().ok_or("it has no certified state yet")?;
         let position = view.snapshot().applied().map_err(text)?.unwrap_or_default();
         let position: Position = from_bytes(&position).map_err(text)?;
-        let epochs = self.cosigner.epochs().borrow().clone();
+        let epochs = self.epochs.get();
         let changes = epochs.changes_after(known_epoch).iter().take(MAX_CHANGES);
         let changes = v1::EpochsResponse {
             epoch_changes: changes.cloned().collect(),

@@ -67,7 +67,7 @@ impl Attempt {
             drop(state_lock);
             // Certificates and evidence are stored without that lock.
             old.map_or(Ok(0), |old| self.copy_readable(&old, new, copied))?;
-            installer.cosigner.renew_view()?;
+            installer.cosigner.certifier.renew_view()?;
             installer.snapshots.snapshot_idle_tip()
         });
         // It is unknown which of the two states the folder names.

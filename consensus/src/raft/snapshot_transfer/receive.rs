@@ -26,7 +26,7 @@ use tokio::time::Instant;
 use tokio_util::task::AbortOnDropHandle;
 
 use crate::apply::applier::Applier;
-use crate::cosign::Cosigner;
+use crate::cosign::KnownEpochs;
 use crate::meter::Meter;
 use crate::peers::message_checks::MessageChecks;
 use crate::peers::message_checks::configuration::{VoterHistory, has_plausible_nodes};
@@ -54,7 +54,7 @@ pub(crate) struct Receiver {
     pub(crate) store: Arc<StateStore>,
     pub(crate) snapshots: Arc<Snapshots>,
     pub(crate) applier: Arc<Applier>,
-    pub(crate) cosigner: Arc<Cosigner>,
+    pub(crate) epochs: Arc<KnownEpochs>,
     pub(crate) raft: RaftHandle,
     pub(crate) follower: Follower,
     pub(crate) checks: MessageChecks,
@@ -303,9 +303,9 @@ impl Receiver {
         from: u64,
         certificate: &v1::Checkpoint,
     ) -> Result<CertifiedCheckpoint, String> {
-        let certified = self.cosigner.epochs().borrow().certify(certificate);
+        let certified = self.epochs.get().certify(certificate);
         if let Err(CertifyError::UnknownEpoch { .. }) = certified {
-            self.cosigner.request_epochs_from(from);
+            self.epochs.request_from(from);
         }
         certified.map_err(text)
     }
@@ -317,7 +317,7 @@ impl Receiver {
         here: &StoredMembership,
         meta: &SnapshotMeta,
     ) -> Result<(), String> {
-        let epochs = self.cosigner.epochs().borrow().clone();
+        let epochs = self.epochs.get();
         let next = meta.last_membership.membership();
         let (here, voters) = (
             here.membership().get_joint_config(),
@@ -326,7 +326,7 @@ impl Receiver {
         if has_plausible_nodes(next, &epochs) && VoterHistory::of(&epochs).reaches(here, voters) {
             return Ok(());
         }
-        self.cosigner.request_epochs_from(from);
+        self.epochs.request_from(from);
         let why = format!(
             "a snapshot with {next}, which matches no membership change that this node knows"
         );

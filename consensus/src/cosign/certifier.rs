@@ -1,24 +1,140 @@
 //! Collects cosignatures into certificates, and updates the view for a new certificate.
 
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use bytes::Bytes;
 use cairn_ledger::data::checkpoint::{self, CertifiedCheckpoint, CertifyError};
 use cairn_ledger::data::state::StateError;
 use cairn_ledger::data::{policy, records};
 use cairn_ledger::governance::epochs::Epochs;
+use cairn_ledger::governance::members;
 use cairn_ledger::verify::equivocation;
 use cairn_proto::v1;
-use cairn_storage::{EquivocationKey, StateSnapshot};
+use cairn_storage::{EquivocationKey, LogStore, StateSnapshot, StateStore};
+use tokio::sync::watch;
 use tokio::time::Instant;
 
-use super::verify::CosignatureCheck;
-use super::{Candidate, CosignError, Cosigner, Inner, MAX_EARLY, evidence, times};
+use super::candidates::{Candidate, Collected};
+use super::observer::Observer;
+use super::verify::{CosignatureCheck, Verifier};
+use super::{CosignError, KnownEpochs, Progress, evidence, times};
+use crate::ledger_state::LedgerState;
 use crate::locked;
 use crate::network::Clock as _;
 use crate::peers::log_throttle::ProblemKind;
 
-impl Cosigner {
+/// The most cosignatures per member for checkpoints that this node has not computed yet.
+const MAX_EARLY: usize = 16;
+
+/// Collects the cosignatures of all members. It holds no key.
+pub(crate) struct Certifier {
+    pub(crate) epochs: Arc<KnownEpochs>,
+    pub(super) me: u64,
+    /// This member's public cosigning key.
+    pub(super) public: Bytes,
+    pub(super) verifier: Arc<Verifier>,
+    /// Where the newest cosignatures and the newest certificate are stored.
+    pub(super) log: Arc<LogStore>,
+    pub(super) store: Arc<StateStore>,
+    pub(super) ledger: Arc<LedgerState>,
+    pub(super) inner: Mutex<Collected>,
+    pub(super) observed_at_start: Observer,
+    pub(super) certified: watch::Sender<Option<Arc<CertifiedCheckpoint>>>,
+}
+
+impl Certifier {
+    /// Continues from the last certificate in the store.
+    pub(super) fn open(
+        me: u64,
+        public: Bytes,
+        log: Arc<LogStore>,
+        ledger: Arc<LedgerState>,
+        verifier: Arc<Verifier>,
+    ) -> Result<Self, CosignError> {
+        let epochs = verifier.epochs.get();
+        let mut observer = Observer::open(&log)?;
+        let certified = match ledger.store.latest_checkpoint()? {
+            None => None,
+            Some((_, proto)) => {
+                let certified = certify(&epochs, &proto)?;
+                observer.note_all(&epochs, &certified);
+                Some(Arc::new(certified))
+            }
+        };
+        Ok(Self {
+            epochs: verifier.epochs.clone(),
+            me,
+            public,
+            verifier,
+            log,
+            store: ledger.store.clone(),
+            ledger,
+            observed_at_start: observer.clone(),
+            inner: Mutex::new(Collected {
+                observer,
+                ..Collected::default()
+            }),
+            certified: watch::Sender::new(certified),
+        })
+    }
+
+    pub(crate) fn certified_height(&self) -> Option<u64> {
+        self.certified.borrow().as_ref().map(|c| c.header().height)
+    }
+
+    /// How long this node has waited for the next certificate, if there are blocks without one.
+    pub(crate) fn uncertified_for(&self) -> Option<Duration> {
+        let since = locked(&self.inner).uncertified_since;
+        since.map(|since| since.elapsed())
+    }
+
+    pub(crate) fn progress(&self) -> Progress {
+        let inner = locked(&self.inner);
+        Progress {
+            tip: inner.tip,
+            newest_checkpoint: inner.newest_checkpoint,
+            changing: inner.changing,
+            certified: self.certified_height(),
+            tail_bytes: inner.tail_bytes,
+        }
+    }
+
+    /// The store of the ledger's state.
+    pub(crate) fn store(&self) -> &StateStore {
+        &self.store
+    }
+
+    pub(crate) fn certified(&self) -> watch::Receiver<Option<Arc<CertifiedCheckpoint>>> {
+        self.certified.subscribe()
+    }
+
+    /// The height of the newest header that `member` cosigned, as far as this node knows.
+    pub(crate) fn seen(&self, member: u64) -> u64 {
+        locked(&self.inner).observer.height(member).unwrap_or(0)
+    }
+
+    /// How often a member cosigned another header than this node's.
+    pub(crate) fn conflicts(&self) -> u64 {
+        locked(&self.inner).conflicts
+    }
+
+    /// The first height at which `member` did so since the start. That does not show which of the two is wrong.
+    pub(crate) fn disagrees_at(&self, member: u64) -> Option<u64> {
+        locked(&self.inner).disagreements.get(&member).copied()
+    }
+
+    /// The number of stored proofs of equivocation against keys that are still in force.
+    pub(crate) fn proofs(&self) -> u64 {
+        let epochs = self.epochs.get();
+        let stored = self.store.list_equivocations().unwrap_or_default();
+        let in_force = stored.iter().filter(|(key, proof)| {
+            let both = epochs.member(key.raft_id).zip(proof.cosignature_a.as_ref());
+            both.is_some_and(|(member, signed)| member.cosign_key == signed.public_key)
+        });
+        in_force.count() as u64
+    }
+
     /// Handles the cosignature of another member. The answer contains this node's cosignature of
     /// the same height, if it has one.
     pub(crate) fn receive(
@@ -26,17 +142,17 @@ impl Cosigner {
         from: u64,
         notice: &v1::CosignatureNotice,
     ) -> Result<v1::CosignatureAnswer, CosignError> {
-        match self.check(from, notice) {
+        match self.verifier.check(from, notice) {
             CosignatureCheck::Valid => self.count(from, notice)?,
             CosignatureCheck::Invalid => {}
             CosignatureCheck::UnknownEpoch => {
-                self.request_epochs_from(from);
+                self.epochs.request_from(from);
                 self.keep_early(&mut locked(&self.inner), from, notice);
             }
         }
         Ok(v1::CosignatureAnswer {
             mine: self.own_notice(notice.height),
-            clock_ms: self.clock.own_ms(),
+            clock_ms: self.verifier.clock.own_ms(),
             keys: None,
         })
     }
@@ -54,7 +170,7 @@ impl Cosigner {
     }
 
     /// Stores a cosignature for a block that this node has not computed yet.
-    fn keep_early(&self, inner: &mut Inner, member: u64, notice: &v1::CosignatureNotice) {
+    fn keep_early(&self, inner: &mut Collected, member: u64, notice: &v1::CosignatureNotice) {
         if notice.height > inner.tip {
             let early = inner.early.entry(member).or_default();
             early.insert(notice.height, notice.clone());
@@ -62,6 +178,19 @@ impl Cosigner {
                 early.pop_first();
             }
         }
+    }
+
+    /// Adds the cosignatures that came before their checkpoint. Their epoch may have been unknown then.
+    pub(super) fn count_early(
+        &self,
+        early: Vec<(u64, v1::CosignatureNotice)>,
+    ) -> Result<(), CosignError> {
+        for (member, notice) in early {
+            if self.verifier.check(member, &notice) == CosignatureCheck::Valid {
+                self.count(member, &notice)?;
+            }
+        }
+        Ok(())
     }
 
     /// Adds a verified cosignature.
@@ -78,7 +207,7 @@ impl Cosigner {
             if member == self.me {
                 inner.observer.note(member, notice);
             } else {
-                inner.observer.witness(self.guard.log(), member, notice)?;
+                inner.observer.witness(&self.log, member, notice)?;
             }
             let Some(candidate) = inner.candidates.get_mut(&notice.height) else {
                 self.keep_early(inner, member, notice);
@@ -96,7 +225,7 @@ impl Cosigner {
                 .get(&cosignature.public_key)
                 .is_none_or(|known| {
                     let (new, known) = (cosignature.cosigned_at_ms, known.cosigned_at_ms);
-                    times::replaces(new, known, self.clock.now_ms())
+                    times::replaces(new, known, self.verifier.clock.now_ms())
                 });
             if !newer {
                 return Ok(());
@@ -120,7 +249,7 @@ impl Cosigner {
     /// must be the same.
     fn on_late_cosignature(
         &self,
-        inner: &mut Inner,
+        inner: &mut Collected,
         member: u64,
         notice: &v1::CosignatureNotice,
     ) -> Result<(), CosignError> {
@@ -141,7 +270,7 @@ impl Cosigner {
     /// certificate may contain it.
     fn conflict(
         &self,
-        inner: &mut Inner,
+        inner: &mut Collected,
         member: u64,
         notice: &v1::CosignatureNotice,
         ours: &Bytes,
@@ -158,7 +287,11 @@ impl Cosigner {
         };
         inner.conflicts += 1;
         inner.disagreements.entry(member).or_insert(notice.height);
-        if let Some(times) = self.log_throttle.record(member, ProblemKind::Equivocation) {
+        if let Some(times) = self
+            .verifier
+            .log_throttle
+            .record(member, ProblemKind::Equivocation)
+        {
             tracing::error!(
                 member,
                 height = notice.height,
@@ -176,7 +309,7 @@ impl Cosigner {
             return Ok(());
         };
         // A proof that does not verify would convince nobody, so it is not stored.
-        match equivocation::verify(&self.chain.id, &self.epochs.borrow(), &proof) {
+        match equivocation::verify(&self.verifier.chain.id, &self.epochs.get(), &proof) {
             Ok(proven) => {
                 let (raft_id, height) = (proven.member.raft_id, proven.height);
                 let key = EquivocationKey { raft_id, height };
@@ -191,7 +324,7 @@ impl Cosigner {
 
     /// The certificate, if the cosignatures satisfy the policy.
     pub(super) fn complete(&self, candidate: &Candidate) -> Option<v1::Checkpoint> {
-        let epochs = self.epochs.borrow().clone();
+        let epochs = self.epochs.get();
         let members = epochs.set(candidate.epoch)?;
         let signers: Vec<&v1::Member> = members
             .members
@@ -206,7 +339,7 @@ impl Cosigner {
 
     /// Handles a certificate that was made here or came with the chain.
     pub(crate) fn adopt(&self, proto: &v1::Checkpoint) -> Result<(), CosignError> {
-        let certified = self.epochs.borrow().certify_once(&self.chain, proto);
+        let certified = self.epochs.get().certify_once(&self.verifier.chain, proto);
         let new = match certified {
             Ok(new) => Arc::new(new),
             // This node has not reached the beginning of that epoch, and has none of its blocks.
@@ -228,9 +361,9 @@ impl Cosigner {
                 computed: ours,
             });
         }
-        self.follow(&new)?;
+        self.epochs.follow(&new)?;
         let inner = &mut *locked(&self.inner);
-        inner.observer.note_all(&self.epochs.borrow(), &new);
+        inner.observer.note_all(&self.epochs.get(), &new);
         // A member that sent this node a cosignature of another header may have sent the one of
         // this header only to the certificate's author.
         if let Some(candidate) = inner.candidates.get(&height) {
@@ -248,16 +381,37 @@ impl Cosigner {
             inner.tail = inner.tail.split_off(&(height + 1));
             inner.tail_bytes = inner.tail.values().sum();
             inner.uncertified_since = (inner.tip > height).then(Instant::now);
-            inner.observer.keep(self.guard.log(), &new)?;
+            inner.observer.keep(&self.log, &new)?;
         }
+        Ok(())
+    }
+
+    /// Takes the certificate of a recorded change from the epochs that another member has sent. It may never be
+    /// collected again: the keys that signed it may be gone, and the ledger waits until its leader has it.
+    pub(crate) fn adopt_learned_change(&self) -> Result<(), CosignError> {
+        let progress = self.progress();
+        if progress.changing <= progress.certified || progress.changing > Some(progress.tip) {
+            return Ok(());
+        }
+        let ended = members::state_of(&*self.store)?.map_or(0, |it| it.epoch.saturating_sub(1));
+        let epochs = self.epochs.get();
+        let certificate = epochs
+            .changes_after(ended)
+            .first()
+            .and_then(|it| it.checkpoint.as_ref());
+        if let Some(certificate) = certificate {
+            return self.adopt(certificate);
+        }
+        // No message mentions the next epoch before its first checkpoint, so the others are asked in turn.
+        self.epochs.ask_next_member(self.me);
         Ok(())
     }
 
     /// Updates the view and the newest certificate in one step, which must not fail: a node whose
     /// disk is full keeps answering from both.
-    fn publish(&self, inner: &mut Inner, new: Arc<CertifiedCheckpoint>) {
+    fn publish(&self, inner: &mut Collected, new: Arc<CertifiedCheckpoint>) {
         let height = new.header().height;
-        let now_ms = self.clock.now_ms();
+        let now_ms = self.verifier.clock.now_ms();
         let freshness = |certified: &_| times::freshness(certified, now_ms);
         let known = self.certified.borrow().clone();
         let fresher = known.is_none_or(|known| freshness(&known) < freshness(&new));
@@ -320,10 +474,7 @@ impl Cosigner {
     }
 }
 
-pub(super) fn certify(
-    epochs: &Epochs,
-    proto: &v1::Checkpoint,
-) -> Result<CertifiedCheckpoint, StateError> {
+fn certify(epochs: &Epochs, proto: &v1::Checkpoint) -> Result<CertifiedCheckpoint, StateError> {
     epochs.certify(proto).map_err(|error| StateError::Corrupt {
         place: "the newest certificate".to_owned(),
         detail: error.to_string(),
