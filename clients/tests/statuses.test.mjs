@@ -124,7 +124,7 @@ async function compare(isUnknown) {
 }
 
 test("the tables have every code, and every reason of the API", () => {
-  const files = ["node/src/api/errors.rs", "ledger/src/engine/outdated.rs"];
+  const files = ["node/reads/src/errors.rs", "ledger/src/engine/outdated.rs"];
   const source = files.map((file) => readFileSync(join(ROOT, file), "utf8")).join("");
   const reasons = [...source.matchAll(/pub const \w+: &str =\s+"([A-Z\d_]+)"/g)].map(([, reason]) => reason);
   assert.deepEqual(new Set(ALL.map(({ reason }) => reason)), new Set(["", ...reasons]));

@@ -71,7 +71,8 @@ impl AdminApi {
             u32::try_from(count).unwrap_or(u32::MAX)
         };
         // 0 before anything is certified.
-        let tree_size = Reader::newest(&self.core).map_or(0, |r| r.header().tree_size);
+        let tree_size = Reader::newest(&self.core)
+            .map_or(0, |reader| reader.view.checkpoint().header().tree_size);
         let (standing, standing_height) = match self.core.membership_status() {
             MembershipStatus::Member => (standing::MEMBER, 0),
             MembershipStatus::NotListed => (standing::JOINING, 0),

@@ -15,7 +15,7 @@ thread_local! {
 }
 
 /// Makes an answer on this thread if caches have all that it reads, and otherwise again on another thread.
-pub(super) async fn answer<T: Send + 'static>(
+pub async fn answer<T: Send + 'static>(
     make: impl Fn() -> Result<T, Status> + Send + 'static,
 ) -> Result<Response<T>, Status> {
     if let Some(answer) = from_memory(&make) {

@@ -5,10 +5,10 @@
 
 use cairn_consensus::Core;
 use cairn_proto::v1;
+use cairn_reads::request::page_size;
 use cairn_storage::EquivocationKey;
 use tonic::{Code, Status};
 
-use super::reader::page_size;
 use crate::api::errors::{self, Failure, reason};
 
 /// Records of one page: about a kilobyte each.

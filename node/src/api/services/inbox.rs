@@ -6,9 +6,9 @@ use cairn_ledger::engine::inbox_access::Denied;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use cairn_proto::v1::inbox_service_server::InboxService;
+use cairn_reads::request::hash;
 use tonic::{Code, Request, Response, Status};
 
-use super::reader::hash;
 use crate::api::errors::{self, Failure, invalid, reason};
 use crate::inbox::{Inbox, InboxFailure, StoreError};
 

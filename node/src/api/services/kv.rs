@@ -4,28 +4,22 @@
 use std::fmt;
 use std::sync::Arc;
 
-use bytes::Bytes;
-use cairn_ledger::apps::kv::prove::{PAGE_VERSIONS, Source, next_version};
-use cairn_ledger::apps::kv::{check_name, latest_key, name_hash};
-use cairn_ledger::data::records::Bodies;
-use cairn_ledger::data::state::StateError;
 use cairn_ledger::engine::own_values;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use cairn_proto::v1::kv_service_server::KvService;
+use cairn_reads::request::check_length;
+use cairn_reads::{CertifiedView as _, kv};
 use tonic::{Code, Request, Response, Status};
 
 use super::disk_reads::answer;
 use super::inbox;
-use super::reader::{ReadOptions, Reader, hash};
+use super::reader::{ReadOptions, Reader};
 use crate::api::audit_log::{AuditLog, RestrictedAccess};
-use crate::api::errors::{self, Failure, invalid, reason};
+use crate::api::errors::{Failure, invalid, reason};
 use crate::api::limits::connections::Connection;
 use crate::backend::Backend;
 use crate::inbox::InboxFailure;
-
-/// Names in one batch: a thousand proofs are about 1 MB.
-pub(super) const MAX_NAMES: usize = 1_000;
 
 /// Implements `KvService`.
 pub struct KvApi {
@@ -38,56 +32,18 @@ pub struct KvApi {
     pub member: u64,
 }
 
-fn check_length<T>(field: &str, items: &[T]) -> Result<(), Status> {
-    let too_many = || invalid(field, format!("must have at most {MAX_NAMES} items"));
-    (items.len() <= MAX_NAMES)
-        .then_some(())
-        .ok_or_else(too_many)
-}
-
-fn name_hashes(names: &[Bytes]) -> Result<Vec<Hash>, Status> {
-    check_length("name_hashes", names)?;
-    names.iter().map(|name| hash("name_hashes", name)).collect()
-}
-
-/// Where the map has the latest versions of these names.
-fn latest_keys(name_hashes: &[Hash]) -> Vec<Hash> {
-    name_hashes.iter().map(latest_key).collect()
-}
-
-fn with_source<T>(
-    reader: &Reader,
-    bodies: Bodies,
-    read: impl FnOnce(Source<'_>) -> Result<T, StateError>,
-) -> Result<T, Status> {
-    let source = Source {
-        state: &*reader.view,
-        prove: &|key| reader.view.prove(key),
-        checkpoint: reader.checkpoint(),
-        epoch_changes: reader.epoch_changes()?,
-        bodies,
-    };
-    read(source).map_err(errors::state)
-}
-
 impl KvApi {
-    /// Checks the name, logs the read, and then `read`s from the newest view.
-    async fn read<R: Sync, T: Send + 'static>(
+    /// The view for a read of the values under `key`. Logs the read.
+    async fn reader<R>(
         &self,
         request: &Request<R>,
-        (author, name): (&[u8], &str),
+        key: Hash,
         options: ReadOptions,
-        read: impl Fn(Source<'_>, &Hash) -> Result<T, StateError> + Send + 'static,
-    ) -> Result<Response<T>, Status> {
-        hash("author", author)?;
-        check_name(name)
-            .map_err(|why| Failure::new(Code::InvalidArgument, reason::FIELD_INVALID, why))?;
-        let key = name_hash(author, name);
+    ) -> Result<Reader, Status> {
         let reader = Reader::linearizable(&self.backend, request, options).await?;
         self.restricted
             .read(request, format_args!("the values under {key}"))?;
-        let bodies = self.restricted.bodies();
-        answer(move || with_source(&reader, bodies, |source| read(source, &key))).await
+        Ok(reader)
     }
 }
 
@@ -97,76 +53,37 @@ impl KvService for KvApi {
         &self,
         request: Request<v1::GetValueRequest>,
     ) -> Result<Response<v1::GetValueResponse>, Status> {
-        let asked = request.get_ref();
-        let v1::GetValueRequest {
-            author,
-            name,
-            min_tree_size,
-            local,
-        } = asked.clone();
-        self.read(
-            &request,
-            (&asked.author, &asked.name),
-            ReadOptions {
-                min_tree_size,
-                local,
-            },
-            move |source, _| {
-                let proof = source.proof(author.clone(), name.clone(), 1)?;
-                Ok(v1::GetValueResponse { proof: Some(proof) })
-            },
-        )
-        .await
+        let message = request.get_ref();
+        let key = kv::checked_name(&message.author, &message.name)?;
+        let options = ReadOptions {
+            min_tree_size: message.min_tree_size,
+            local: message.local,
+        };
+        let reader = self.reader(&request, key, options).await?;
+        let bodies = self.restricted.bodies();
+        let request = request.into_inner();
+        reader
+            .answer(move |view| kv::get_value(view, &request, bodies))
+            .await
     }
 
     async fn list_versions(
         &self,
         request: Request<v1::ListVersionsRequest>,
     ) -> Result<Response<v1::ListVersionsResponse>, Status> {
-        let asked = request.get_ref();
-        let v1::ListVersionsRequest {
-            author,
-            name,
-            from_version,
-            min_tree_size,
-            local,
-        } = asked.clone();
+        let message = request.get_ref();
+        let key = kv::checked_name(&message.author, &message.name)?;
         let options = ReadOptions {
-            min_tree_size,
+            min_tree_size: message.min_tree_size,
             // Earlier versions never change.
-            local: local || from_version > 0,
+            local: message.local || message.from_version > 0,
         };
-        let read = self.read(
-            &request,
-            (&asked.author, &asked.name),
-            options,
-            move |source, key| {
-                let mut answer = v1::ListVersionsResponse::default();
-                match from_version {
-                    0 => {
-                        answer.proof =
-                            Some(source.proof(author.clone(), name.clone(), PAGE_VERSIONS)?)
-                    }
-                    from => answer.page = Some(source.page(key, from)?),
-                }
-                Ok(answer)
-            },
-        );
-        let mut answer = read.await?.into_inner();
-        if answer
-            .page
-            .as_ref()
-            .is_some_and(|it| it.versions.is_empty())
-        {
-            // Either the number is from a node that is ahead of this one, or it is invalid.
-            let message =
-                format!("in this node's certified view, no version follows version {from_version}");
-            let failure = Failure::new(Code::Unavailable, reason::SIZE_NOT_REACHED, message);
-            return Err(failure.retry_in(std::time::Duration::from_secs(1)).into());
-        }
-        let first = answer.proof.as_ref().and_then(|proof| proof.pages.first());
-        answer.next_from_version = first.or(answer.page.as_ref()).map_or(0, next_version);
-        Ok(Response::new(answer))
+        let reader = self.reader(&request, key, options).await?;
+        let bodies = self.restricted.bodies();
+        let request = request.into_inner();
+        reader
+            .answer(move |view| kv::list_versions(view, &request, bodies))
+            .await
     }
 
     async fn batch_get_versions(
@@ -174,19 +91,17 @@ impl KvService for KvApi {
         request: Request<v1::BatchGetVersionsRequest>,
     ) -> Result<Response<v1::BatchGetVersionsResponse>, Status> {
         let message = request.get_ref();
-        let keys = latest_keys(&name_hashes(&message.name_hashes)?);
+        // An invalid request does not run the barrier.
+        kv::checked_hashes(&message.name_hashes)?;
         let options = ReadOptions {
             min_tree_size: message.min_tree_size,
             local: message.local,
         };
         let reader = Reader::linearizable(&self.backend, &request, options).await?;
-        answer(move || {
-            Ok(v1::BatchGetVersionsResponse {
-                proofs: reader.map_proofs(&keys)?,
-                checkpoint: Some(reader.checkpoint()),
-            })
-        })
-        .await
+        let request = request.into_inner();
+        reader
+            .answer(move |view| kv::batch_get_versions(view, &request))
+            .await
     }
 
     async fn batch_get_values(
@@ -194,25 +109,21 @@ impl KvService for KvApi {
         request: Request<v1::BatchGetValuesRequest>,
     ) -> Result<Response<v1::BatchGetValuesResponse>, Status> {
         let message = request.get_ref();
-        let names = name_hashes(&message.name_hashes)?;
+        let names = kv::checked_hashes(&message.name_hashes)?;
         let named = fmt::from_fn(|f| names.iter().try_for_each(|name| write!(f, " {name}")));
-        let at_tree_size = Some(message.at_tree_size).filter(|size| *size > 0);
         let options = ReadOptions {
             min_tree_size: message.min_tree_size.max(message.at_tree_size),
             // The state at a given size never changes.
-            local: message.local || at_tree_size.is_some(),
+            local: message.local || message.at_tree_size > 0,
         };
         let reader = Reader::linearizable(&self.backend, &request, options).await?;
         self.restricted
             .read(&request, format!("the latest values under{named}"))?;
         let bodies = self.restricted.bodies();
-        answer(move || {
-            let proofs = reader.map_proofs(&latest_keys(&names))?;
-            with_source(&reader, bodies, |source| {
-                source.values(&names, proofs, at_tree_size)
-            })
-        })
-        .await
+        let request = request.into_inner();
+        reader
+            .answer(move |view| kv::batch_get_values(view, &request, bodies))
+            .await
     }
 
     async fn batch_get_own_bodies(
@@ -226,7 +137,7 @@ impl KvService for KvApi {
         }
         let request = request.into_inner();
         let leaves = &request.leaf_indexes;
-        check_length("leaf_indexes", leaves)?;
+        check_length("leaf_indexes", leaves, kv::MAX_NAMES)?;
         if ![0, leaves.len()].contains(&request.positions.len()) {
             return Err(invalid(
                 "positions",

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use cairn_ledger::apps::{evidence, kv};
 use cairn_ledger::edition::LINEARIZABLE_READS;
 use cairn_proto::v1;
+use cairn_reads::CertifiedView as _;
 use tonic::{Request, Status};
 
-use super::disk_reads::answer;
 use super::reader::{ReadOptions, Reader};
 use crate::api::errors;
 use crate::backend::Backend;
@@ -66,7 +66,7 @@ async fn read_document(
 async fn prove(reader: Reader, request: &v1::GetMapProofRequest) -> Result<MapRead, Status> {
     let edition = reader.header().rules_version;
     let request = request.clone();
-    let receipt = answer(move || reader.map_receipt(&request.namespace, request.key.clone()));
+    let receipt = reader.answer(move |view| view.map_receipt(&request.namespace, &request.key));
     Ok(MapRead {
         receipt: receipt.await?.into_inner(),
         edition,

@@ -6,7 +6,7 @@
 //! - `replica`: the map and its changes, for replicas; `audit`: the whole state, for auditors.
 //! - `admin`, `replica_admin`: the operator's calls, on a member and on a replica.
 //! - `inbox`: drafts and other messages between institutions.
-//! - `reader`: the certified view, pages and request fields, for all reads.
+//! - `reader`: the certified view for a read, from which `cairn_reads` builds the response.
 //! - `disk_reads`: how a short read waits for the disk without holding up others.
 //! - `answers`: how every stream ends when the node stops.
 
@@ -16,7 +16,7 @@ pub mod audit;
 mod blocks;
 pub mod code;
 mod consistency;
-mod disk_reads;
+pub mod disk_reads;
 pub mod draft_check;
 mod equivocations;
 pub mod inbox;
@@ -32,5 +32,3 @@ mod submit;
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests;
-
-pub(super) use reader::Page;

@@ -1,66 +1,31 @@
-//! Helpers for reads: the certified view of an answer, page tokens and request fields.
-//!
-//! All data in one answer come from one view, with size and roots from its certificate. Page tokens
-//! contain the tree size of the first page, so a listing is not changed by new entries.
+//! Chooses the certified view for a read. `cairn_reads` builds the response from that view.
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::Bytes;
-use cairn_ledger::data::map;
+use cairn_consensus::Core;
+use cairn_ledger::data::log::LogError;
+use cairn_ledger::data::state::{StateError, StateRead};
 use cairn_ledger::edition::LINEARIZABLE_READS;
-use cairn_ledger::encoding::canonical;
 use cairn_ledger::governance::epochs::Epochs;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
+use cairn_reads::{CertifiedView, History, ReadError};
 use cairn_storage::View;
-use prost::Message as _;
 use tokio::sync::OwnedSemaphorePermit;
-use tonic::{Code, Request, Status};
+use tonic::{Request, Response, Status};
 
-use crate::api::errors::{self, Failure, invalid, reason};
+use super::disk_reads;
+use crate::api::errors;
 use crate::api::freshness::check_current;
 use crate::api::limits::connections::{Connection, DeferredLongRead};
+use crate::api::readiness::other_nodes_hint;
 use crate::backend::{Backend, Views};
 
-/// The space for lists in an answer. gRPC clients accept 4 MiB by default.
-pub const MAX_LIST_BYTES: usize = 3 << 20;
-/// The space for membership changes beside a proof, enough for about two hundred.
-pub const MAX_CHANGES_BYTES: usize = 512 << 10;
 /// How long a read waits for the log size that it needs. A busy leader makes a checkpoint every 250 ms.
 const SIZE_WAIT: Duration = Duration::from_secs(1);
 /// How long a read waits for a node that is starting. After a short stop, the node catches up sooner than that.
 const START_WAIT: Duration = Duration::from_secs(1);
-/// Tag and length of an item, or of an entry and its outcome.
-const ITEM_HEAD: usize = 8;
-
-/// The remaining space for a list in an answer.
-pub struct ByteBudget {
-    left: usize,
-    empty: bool,
-}
-
-impl ByteBudget {
-    /// A budget of `bytes`.
-    pub fn new(bytes: usize) -> ByteBudget {
-        ByteBudget {
-            left: bytes,
-            empty: true,
-        }
-    }
-
-    /// Whether an item of this size fits; if so, it is counted. The first item always fits, so that
-    /// a listing can continue.
-    pub fn try_take(&mut self, bytes: usize) -> bool {
-        let bytes = bytes + ITEM_HEAD;
-        let fits = self.empty || bytes <= self.left;
-        if fits {
-            self.left = self.left.saturating_sub(bytes);
-            self.empty = false;
-        }
-        fits
-    }
-}
 
 /// Reads from one certified view.
 pub struct Reader {
@@ -175,188 +140,82 @@ impl Reader {
         Ok(reader)
     }
 
-    /// Returns an error if the client knows a larger tree than this view.
-    pub fn check_size(&self, size: u64) -> Result<(), Status> {
-        let have = self.header().tree_size;
-        if size <= have {
-            return Ok(());
-        }
-        let message = format!("size {size} is beyond this node's certified view of {have}");
-        let failure = Failure::new(Code::Unavailable, reason::SIZE_NOT_REACHED, message);
-        Err(failure
-            .with("tree_size", have.to_string())
-            .retry_in(Duration::from_secs(1))
-            .into())
-    }
-
     /// The member sets, at least up to the view's epoch.
     pub fn epochs(&self) -> &Epochs {
         &self.epochs
     }
 
-    /// The certified header.
-    pub fn header(&self) -> &v1::Header {
+    /// Runs a short read, which waits for the disk only on another thread.
+    pub async fn answer<T: Send + 'static>(
+        self,
+        read: impl Fn(&Reader) -> Result<T, ReadError> + Send + 'static,
+    ) -> Result<Response<T>, Status> {
+        disk_reads::answer(move || read(&self).map_err(errors::of_read)).await
+    }
+}
+
+impl CertifiedView for Reader {
+    fn state(&self) -> &dyn StateRead {
+        &*self.view
+    }
+
+    fn header(&self) -> &v1::Header {
         self.view.checkpoint().header()
     }
 
-    pub fn checkpoint(&self) -> v1::Checkpoint {
+    fn checkpoint(&self) -> v1::Checkpoint {
         self.view.checkpoint().to_proto()
     }
 
-    /// The membership changes up to the certificate's epoch.
-    pub fn epoch_changes(&self) -> Result<Vec<v1::EpochChange>, Status> {
-        self.epoch_changes_up_to(self.header().epoch)
+    fn all_epoch_changes(&self) -> &[v1::EpochChange] {
+        // From memory: every proof needs them, and a scan of the state costs as much as the rest of the response.
+        self.epochs.changes_after(0)
     }
 
-    /// The first membership changes up to `epoch`, as many as fit beside a proof. Clients can
-    /// request the others.
-    pub fn epoch_changes_up_to(&self, epoch: u64) -> Result<Vec<v1::EpochChange>, Status> {
-        // From memory: every proof asks, and a scan of the state costs as much as the rest of the answer.
-        let changes = usize::try_from(epoch)
-            .ok()
-            .and_then(|epoch| self.epochs.changes_after(0).get(..epoch))
-            .ok_or_else(|| errors::unreadable(&format!("the members of epoch {epoch}")))?;
-        let mut budget = ByteBudget::new(MAX_CHANGES_BYTES);
-        let fit = changes
-            .iter()
-            .take_while(|change| budget.try_take(change.encoded_len()));
-        Ok(fit.cloned().collect())
+    fn prove_key(&self, key: &Hash) -> Result<v1::MapProof, StateError> {
+        self.view.prove(key)
     }
 
-    /// A key of the map with its proof.
-    pub fn map_proof(&self, namespace: &str, key: &[u8]) -> Result<v1::MapProof, Status> {
-        let proof = self.view.prove(&map::map_key(namespace, key));
-        proof.map_err(|e| errors::unreadable(&e))
+    fn prove_keys(&self, keys: &[Hash]) -> Result<Vec<v1::MapProof>, StateError> {
+        self.view.prove_many(keys)
     }
 
-    /// The proofs of these hashed keys.
-    pub fn map_proofs(&self, keys: &[Hash]) -> Result<Vec<v1::MapProof>, Status> {
-        self.view.prove_many(keys).map_err(errors::state)
+    fn prove_entries(
+        &self,
+        leaves: &[u64],
+        size: u64,
+    ) -> Result<Vec<v1::InclusionProof>, LogError> {
+        self.view.prove_entries(leaves, size)
     }
 
-    /// A value with everything needed to verify it offline.
-    pub fn map_receipt(&self, namespace: &str, key: Bytes) -> Result<v1::MapReceipt, Status> {
-        Ok(v1::MapReceipt {
-            namespace: namespace.to_owned(),
-            proof: Some(self.map_proof(namespace, &key)?),
-            key,
-            checkpoint: Some(self.checkpoint()),
-            epoch_changes: self.epoch_changes()?,
-        })
+    fn prove_consistency(&self, old: u64, new: u64) -> Result<Vec<Hash>, LogError> {
+        self.view.prove_consistency(old, new)
     }
 }
 
-/// Decodes the value in a proof. `None` if the proof shows its absence.
-pub fn proven<M>(proof: Option<&v1::MapProof>) -> Result<Option<M>, Status>
-where
-    M: prost::Message + Default + cairn_proto::schema::Described,
-{
-    match proof {
-        Some(proof) if !proof.value.is_empty() => canonical::decode(&proof.value)
-            .map(Some)
-            .map_err(|e| errors::unreadable(&e)),
-        _ => Ok(None),
+/// The history that a member's consensus knows.
+#[derive(Clone)]
+pub struct MemberHistory(pub Core);
+
+impl History for MemberHistory {
+    fn entry_status(&self, id: &Hash) -> Result<v1::EntryStatus, StateError> {
+        self.0.entry_status(id)
+    }
+
+    fn checkpoint_at(&self, height: u64) -> Result<Option<v1::Checkpoint>, StateError> {
+        self.0.checkpoint_at(height)
+    }
+
+    fn first_checkpoint_of(&self, height: u64) -> Result<Option<v1::Checkpoint>, StateError> {
+        self.0.first_checkpoint_of(height)
+    }
+
+    fn other_nodes_hint(&self) -> String {
+        other_nodes_hint(&self.0)
     }
 }
 
-/// A field of 32 bytes.
-pub fn hash(field: &str, bytes: &[u8]) -> Result<Hash, Status> {
-    Hash::from_slice(bytes).ok_or_else(|| {
-        let hint = match bytes.len() {
-            // 64 hex digits are also valid Base64, of 48 bytes.
-            48 => "; in the JSON of gRPC clients such as grpcurl, write it in Base64, not in hex digits",
-            _ => "",
-        };
-        invalid(field, format!("must be 32 bytes, has {}{hint}", bytes.len()))
-    })
-}
-
-/// The page size: `requested`, or `default` for 0. A size above `max` is an error.
-pub fn page_size(requested: u32, default: u32, max: u32) -> Result<usize, Status> {
-    let size = match requested {
-        0 => default,
-        requested if requested <= max => requested,
-        _ => return Err(invalid("page_size", format!("must be at most {max}"))),
-    };
-    usize::try_from(size).map_err(|_| invalid("page_size", "is too large for this machine"))
-}
-
-/// The cursor of a listing: its next position, and the tree size at its first page.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Page {
-    /// The listing ends here.
-    pub tree_size: u64,
-    /// The next position.
-    pub next: u64,
-}
-
-impl Page {
-    /// Parses a page token. An empty one starts a new listing.
-    pub fn from_token(token: &str, tree_size: u64) -> Result<Page, Status> {
-        if token.is_empty() {
-            return Ok(Page { tree_size, next: 0 });
-        }
-        let bad = |message| -> Status {
-            Failure::new(Code::InvalidArgument, reason::PAGE_TOKEN_INVALID, message).into()
-        };
-        let foreign = || bad("page_token was not issued by this method");
-        let bytes = hex::decode(token).map_err(|_| foreign())?;
-        let (size, next) = bytes.split_first_chunk::<8>().ok_or_else(foreign)?;
-        let next: [u8; 8] = next.try_into().map_err(|_| foreign())?;
-        let page = Page {
-            tree_size: u64::from_be_bytes(*size),
-            next: u64::from_be_bytes(next),
-        };
-        if page.tree_size > tree_size {
-            // Either the token is from a node that is ahead of this one, or it is invalid.
-            let message = "page_token refers to a tree larger than this node's certified view";
-            return Err(
-                Failure::new(Code::Unavailable, reason::SIZE_NOT_REACHED, message)
-                    .retry_in(Duration::from_secs(1))
-                    .into(),
-            );
-        }
-        Ok(page)
-    }
-
-    /// The token of the next page, if there is one.
-    pub fn token_if(&self, more: bool, next: u64) -> String {
-        if more {
-            Page::token(self.tree_size, next)
-        } else {
-            String::new()
-        }
-    }
-
-    /// The token of the page that begins at `next`.
-    pub fn token(tree_size: u64, next: u64) -> String {
-        hex::encode([tree_size.to_be_bytes(), next.to_be_bytes()].concat())
-    }
-}
-
-#[cfg(test)]
-#[allow(clippy::unwrap_used)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn page_tokens_come_back_as_given_and_nothing_else_does() {
-        let page = Page::from_token("", 9).unwrap();
-        assert_eq!((page.tree_size, page.next), (9, 0));
-        let token = Page::token(9, 4);
-        let page = Page::from_token(&token, 30).unwrap();
-        assert_eq!((page.tree_size, page.next), (9, 4));
-        for bad in ["x", "00", &token[2..], &format!("{token}00")] {
-            assert!(Page::from_token(bad, 30).is_err(), "{bad}");
-        }
-        let ahead = Page::from_token(&token, 8).unwrap_err();
-        assert_eq!(ahead.code(), Code::Unavailable);
-    }
-
-    #[test]
-    fn page_sizes_are_bounded() {
-        assert_eq!(page_size(0, 100, 1000).unwrap(), 100);
-        assert_eq!(page_size(1000, 100, 1000).unwrap(), 1000);
-        assert!(page_size(1001, 100, 1000).is_err());
-    }
+/// The response of a long read, which has a thread that may wait for the disk.
+pub fn respond<T>(result: Result<T, ReadError>) -> Result<Response<T>, Status> {
+    result.map(Response::new).map_err(errors::of_read)
 }

@@ -16,12 +16,13 @@ use cairn_ledger::data::log::MAX_PATH;
 use cairn_ledger::data::policy::MAX_MEMBERS;
 use cairn_ledger::data::transaction::MAX_WRITES;
 use cairn_ledger::engine::genesis::{MAX_ENTRY_BYTES, MAX_GENESIS_BYTES};
+use cairn_reads::request::{MAX_CHANGES_BYTES, MAX_LIST_BYTES};
+use cairn_reads::{code, kv, log, lottery, map};
 use prost::Message as _;
 use prost_types::field_descriptor_proto::{Label, Type};
 use prost_types::{DescriptorProto, FieldDescriptorProto, FileDescriptorSet};
 
-use super::reader::{MAX_CHANGES_BYTES, MAX_LIST_BYTES};
-use super::{code, equivocations, kv, ledger, lottery};
+use super::{equivocations, ledger};
 use crate::api::limits::MAX_REQUEST;
 use crate::replica::source::MAX_PART_BYTES;
 use crate::replica::step::PART_BYTES;
@@ -106,7 +107,7 @@ const BOUNDS: &[(&str, Bound)] = &[
     ("InclusionProof.path", Bytes(PATH)),
     (
         "BatchGetInclusionProofsResponse.proofs",
-        Times(ledger::MAX_PROOFS),
+        Times(log::MAX_PROOFS),
     ),
     ("Receipt.envelope", Bytes(ENTRY)),
     // Of the same entry.
@@ -126,7 +127,7 @@ const BOUNDS: &[(&str, Bound)] = &[
     ),
     // The longest one is "lotteries contributing".
     ("MapReceipt.namespace", Bytes(32)),
-    ("MapReceipt.key", Bytes(ledger::MAX_KEY)),
+    ("MapReceipt.key", Bytes(map::MAX_KEY)),
     ("MapReceipt.epoch_changes", Bytes(MAX_CHANGES_BYTES)),
     ("MapProof.siblings", Bytes(SIBLINGS)),
     // Each is made of one entry, or of the genesis.

@@ -505,7 +505,7 @@ fn the_reference_lists_every_setting_metric_and_reason() {
         t.len() > 4 && !t.ends_with('_') && t.chars().all(|c| c.is_ascii_uppercase() || c == '_')
     };
     let places = [
-        "node/src/api/errors.rs",
+        "node/reads/src/errors.rs",
         "consensus/src/pending/queue.rs",
         "consensus/src/pending/rejected.rs",
         "ledger/src/data/admission/mod.rs",

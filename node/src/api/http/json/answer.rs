@@ -19,7 +19,7 @@ use super::facts::{Facts, public_body};
 use super::request::{FRAME_HEAD, RoutedRequest};
 use super::response::{error_response, response};
 use crate::api::errors::{Failure, reason, unreadable};
-use crate::api::services::Page;
+use cairn_reads::request::Page;
 use crate::backend::{Backend, Views as _};
 
 const TEXT: &str = "text/plain";

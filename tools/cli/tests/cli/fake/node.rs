@@ -1,6 +1,6 @@
 //! A node that serves a ledger in memory, with hooks for false or failing answers.
 //!
-//! Its answers are those of `cairn-node` for the same state, but it has no limits. It records each
+//! Its answers are those of `cairn-node` for the same state, but it has no rate limits. It records each
 //! submitted entry in a block of its own, at this machine's time.
 
 use std::any::{Any, TypeId};
