@@ -23,6 +23,8 @@ from protos import KINDS
 from situations import NOTHING, Facts, RegisterSituations, Situation, Situations
 from support import ROOT, get, in_ms, request
 
+#: The schemas of the results that all other front ends share.
+RESULTS = json.loads((ROOT / "ledger/json/results.schema.json").read_text())["$defs"]
 #: The value of a fact that a front end does not state.
 MISSING = "(missing)"
 #: Facts that are in no row of the table, and on which all front ends that state them must agree.
@@ -145,7 +147,12 @@ class Comparisons:
 
     def ask_verifier(self, row: Situation) -> Any:
         line = [ROOT / "verifiers/python/cairn_verify.py", self.files[row.name], "--chain-id", self.chain_id, "--json"]
-        return json.loads(self.asked_command.run(sys.executable, *line, "--allow-revoked"))
+        answer = json.loads(self.asked_command.run(sys.executable, *line, "--allow-revoked"))
+        # The verifier is written by hand, so nothing else keeps its keys in step with the results.
+        proofs = (result["properties"] for name, result in RESULTS.items() if name.startswith("Proven"))
+        (keys,) = (keys for keys in proofs if keys["kind"]["enum"] == [answer["kind"]])
+        self.assertEqual(answer.keys() - keys.keys(), set(), row.name)
+        return answer
 
     def test_python(self) -> None:
         self.compare_each(self.proven, lambda row: prove(cairn.connect(self.named, self.chain_id), row).facts)

@@ -1,7 +1,7 @@
 //! The methods that nodes also serve over HTTP, with JSON.
 //!
-//! They are generated from the comments `HTTP: GET /api/v1/…` in the `.proto` files, and so is their
-//! description for other programs. The node converts the calls, and `cairn-json` the messages.
+//! They are generated from the comments `HTTP: GET /api/v1/…` in the `.proto` files. The node converts
+//! the calls, and `cairn-json` the messages.
 
 use crate::schema::{self, Schema};
 
@@ -22,6 +22,3 @@ pub struct Route {
 }
 
 include!("generated/routes.rs");
-
-/// The OpenAPI description of these methods, as JSON.
-pub const OPENAPI: &str = include_str!("generated/openapi.json");

@@ -14,6 +14,7 @@ export { type Certified, connect, type Ledger, type Options, type Recorded, type
 export { Gate, makePass, type Pass, type Policy, type Verdict } from "./passes.js";
 export type { Certificate, CodeStatus, Entry, Facts, NamedValue, Opening, Proof, RecordedWrite, Version } from "./proof.js";
 export { hashDocument, verify } from "./proof.js";
-export type { Item, Putting, TransactionOptions, TransactionWrite, Written } from "./put.js";
+export type { Item, Putting, TransactionOptions, TransactionWrite } from "./put.js";
 export { ready } from "./ready.js";
+export type { Written } from "./results.js";
 export type { Change, ChangedVersion, WatchOptions } from "./watch.js";

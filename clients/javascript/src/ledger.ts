@@ -11,9 +11,11 @@ import { type Checkpoint, certified, page } from "./log.js";
 import { type Judge, Nodes, WRONG_ANSWER } from "./nodes.js";
 import type { Reading } from "./own.js";
 import { Known, type LogPage, loading, NextTrust, PageReader, type Wanted } from "./program.js";
-import { type Entry, type Facts, type NamedValue, type Proof, type RecordedWrite, type Version, verify } from "./proof.js";
-import { draftTransaction, type Item, type Putting, put, putMany, type TransactionOptions, type TransactionWrite, transaction, type Written } from "./put.js";
+import { type Facts, type NamedValue, type Proof, verify } from "./proof.js";
+import { draftTransaction, type Item, type Putting, put, putMany, type TransactionOptions, type TransactionWrite, transaction } from "./put.js";
 import { behind, CHECKPOINT, isRenewed, Recent } from "./recent.js";
+import type * as results from "./results.js";
+import type { Written } from "./results.js";
 import { checkEarlierKeys } from "./rotation.js";
 import { completeTrust } from "./trust.js";
 import { Turns } from "./turns.js";
@@ -77,16 +79,9 @@ export type Recording = {
 };
 
 /** The status of an entry. */
-export type Status = {
-  entry_id: string;
-  state: "unknown" | "pending" | "committed" | "certified" | "rejected";
+export type Status = Omit<results.Status, "leaf_index" | "is_new"> & {
   /** The entry's index in the log. Absent if the entry was rejected. Until the entry is in a block, this and `height` are 0. */
   leaf_index?: number;
-  /** The height of the entry's block. */
-  height: number;
-  /** Why the entry was rejected, such as "EVIDENCE_EXISTS", or "". */
-  reason: string;
-  detail: string;
   /** Whether this call of `record` or `submit` recorded the entry. False if an earlier call recorded it. */
   is_new?: boolean;
 };
@@ -95,17 +90,7 @@ export type Status = {
 export type Certified = Status & { state: "certified"; leaf_index: number };
 
 /** An entry of the log. The entry is proven, but `height` and `timestamp_ms` come from the node and are not proven. */
-export type Recorded = Omit<Entry, "writes"> & {
-  /** The author's proven id, which stays the same when the author's key is rotated. */
-  author_id: string | null;
-  /** The state "erased" is proven. However, a node could report an erased body as "withheld". */
-  body_state: Version["state"];
-  /** The writes of a "named-value" or a "transaction" to the author's register. `state` works like `body_state`. */
-  writes?: (RecordedWrite & { state: Version["state"] })[];
-  height: number;
-  /** The timestamp of the entry's block, in milliseconds since 1970. */
-  timestamp_ms: number;
-};
+export type Recorded = results.LoggedEntry;
 
 /** What the rules would decide about an entry. */
 type DryRun = { reason: string; detail: string; awaited: string[] };

@@ -8,7 +8,8 @@ import { Indexes, type IndexOptions } from "./indexes.js";
 import { page } from "./log.js";
 import type { Reading } from "./own.js";
 import { NextListing } from "./program.js";
-import { type Version, withBytes } from "./proof.js";
+import { type WithBytes, withBytes } from "./proof.js";
+import type { ListedValue, ListingSummary } from "./results.js";
 
 /** The responses with values that are requested at once. */
 const IN_FLIGHT = 2;
@@ -19,33 +20,9 @@ export type ListOptions = Reading & IndexOptions & {
 };
 
 /** The current values in an author's register. Each value is proven to be the latest version of its name. */
-export type Listing = {
-  /** The author's id. */
-  author: string;
-  author_name: string;
-  /** Whether the author's key is revoked. */
-  author_revoked: boolean;
-  /** The id and the name of the approver, who is required to co-sign every value. Null if there is no approver. */
-  approver: string | null;
-  approver_name: string | null;
-  prefix: string;
+export type Listing = ListingSummary & {
   /** The latest versions, sorted by name. */
-  values: (Version & { name: string })[];
-  /** The number of other names, with any prefix, whose latest versions are restricted and were not returned. */
-  withheld: number;
-  /** The number of other names, with any prefix, whose latest versions are erased. */
-  erased: number;
-  /**
-   * The evidence that no name is missing: the merged indexes of two institutions, the whole log, or the index of
-   * one institution. One index counts only with `trustOneIndex`, or if the ledger has no other institution.
-   */
-  rests_on: "two-indexes" | "one-index" | "log";
-  /** The institutions whose indexes were used. */
-  indexes: string[];
-  /** A human-readable sentence that explains `rests_on`. */
-  completeness: string;
-  /** The time up to which the listing is known to be the latest state, in milliseconds since 1970. */
-  latest_as_of_ms: number;
+  values: WithBytes<ListedValue>[];
 };
 
 /** @internal */
@@ -69,9 +46,9 @@ export async function list(connection: Connection, given: string, options: ListO
         checked(InvalidProof, () => next.add(latest));
       }
     });
-    const listing = JSON.parse(next.summary());
+    const listing: Listing = { ...JSON.parse(next.summary()), values: [] };
     for (;;) {
-      const values = JSON.parse(next.takeValues(BATCH));
+      const values: ListedValue[] = JSON.parse(next.takeValues(BATCH));
       if (values.length === 0) return listing;
       listing.values.push(...values.map(withBytes));
     }

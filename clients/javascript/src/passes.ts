@@ -1,16 +1,16 @@
 // Passes: a health code's status with its proof in one QR code, which gates verify offline.
 
-import type { Fields } from "./entry.js";
 import { checked, Usage } from "./errors.js";
 import { type Bytes, id, text, time } from "./given.js";
 import * as program from "./program.js";
 import { Proof } from "./proof.js";
+import type { CreatedPass, GateVerdict } from "./results.js";
 
 export type Pass = {
   /** The content of the QR code. */
   text: string;
   /** What the pass shows, with the same keys as `cairn pass show -o json`. */
-  facts: Fields;
+  facts: CreatedPass;
 };
 
 /**
@@ -52,7 +52,7 @@ export type Verdict = {
   /** Why the pass was rejected, as a human-readable message, or "". */
   message: string;
   /** The keys of `cairn pass verify -o json`. If the proof is valid, they include `code` and `effective_status`. */
-  facts: Fields;
+  facts: GateVerdict;
 };
 
 /** Verifies passes offline. */

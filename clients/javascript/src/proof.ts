@@ -4,74 +4,35 @@ import type { Fields } from "./entry.js";
 import { checked, InvalidProof, NotFound, Refused, Usage } from "./errors.js";
 import { type Bytes, bytes, id, text, time } from "./given.js";
 import * as program from "./program.js";
+import type * as results from "./results.js";
 
 /** Shows whose row an applicant's proof is about. All three values are in the applicant's secret receipt. */
 export type Opening = { salt: string; identity: string; holderKey?: string };
 
 /** The status of a health code, taking lapse and expiry into account. */
-export type CodeStatus = "green" | "yellow" | "red" | "expired" | "not-valid-yet" | "never-issued";
+export type CodeStatus = results.CodeFacts["effective_status"];
 
 /** The members' cosignatures of a state of the ledger. Times are in milliseconds since 1970. */
-export type Certificate = {
-  height: number;
-  tree_size: number;
-  epoch: number;
-  header_hash: string;
-  /** The time by which a quorum of members had signed. */
-  certified_by_ms: number;
-  /** The time up to which this state is known to be the latest. */
-  latest_as_of_ms: number;
-  detect_only: boolean;
-  cosigners: { institution: string; role: string; cosigned_at_ms: number }[];
-};
+export type Certificate = results.CertificateFacts;
 
 /** An entry that is proven to be recorded. */
-export type Entry = {
-  entry_id: string;
-  leaf_index: number;
-  /** The kind of the entry, such as "status-order". */
-  entry_kind: string;
-  envelope: Fields;
-  signers: { public_key: string; purpose: "author" | "approval" }[];
-  /** The body, or null if the body is restricted or erased. */
-  body: Fields | null;
-  /** Present only for a "named-value". An entry does not show whether the value is still current: call `get` for that. */
-  named_value?: { standing: "may-be-replaced"; remark: string; name: string | null; version: number | null; text: string | null };
-  /** Like `named_value`, but present only for a transaction. */
-  transaction?: { standing: "may-be-replaced"; remark: string };
-  /**
-   * The writes of a "named-value" or a transaction to the author's register. Null if the proof lacks the transaction's
-   * body.
-   */
-  writes?: RecordedWrite[] | null;
-  certificate: Certificate;
-};
+export type Entry = Omit<results.ProvenEntryFacts, "kind" | "chain_id" | "ledger" | "not_shown">;
 
 /** One write of an entry. The name and the value are null if they are restricted, and in the receipt of a transaction. */
-export type RecordedWrite = {
-  name_hash: string;
-  /** The position of the write in the transaction, from 0. Null if the entry is a "named-value". */
-  position: number | null;
-  is_public: boolean;
-  name: string | null;
-  /** The version number. Null for a "named-value" whose body is missing. */
-  version: number | null;
-  /** The value, as hex digits. */
-  value: string | null;
-  /** The value, if it is UTF-8. */
-  text: string | null;
-};
+export type RecordedWrite = results.WriteFacts;
 
-/** The facts that a proof establishes. The other keys depend on the kind of proof: docs/reference/clients.md lists them. */
-export type Facts = Fields & {
-  kind: "entry" | "map" | "applicant" | "kv" | "checkpoint" | "consistency";
-  chain_id: string;
-  /** The ledger's name. */
-  ledger: string;
-  /** The limits of the proof, each as a stable name and as human-readable text. */
-  not_shown: { key: string; text: string }[];
-  certificate: Certificate;
-};
+/** The facts that a proof establishes. Their keys depend on the `kind` of the proof. */
+export type Facts = Fields & { certificate: Certificate; not_shown: results.NotShown[] } & (
+  | results.ProvenEntryFacts
+  | results.ProvenMapFacts
+  | results.ProvenApplicantFacts
+  | results.ProvenNameFacts
+  | results.ProvenCheckpointFacts
+  | results.ProvenConsistencyFacts
+);
+
+/** A result whose value is bytes instead of hex digits. */
+export type WithBytes<Result> = Omit<Result, "value"> & { value: Uint8Array | null };
 
 /** A verified proof, and the proof file that contains it. */
 export class Proof {
@@ -111,78 +72,60 @@ export class Proof {
 }
 
 /** One proven version of a name. */
-export type Version = {
-  /** The version number, starting at 1. */
-  version: number;
-  /** "withheld" means that the value is restricted, and that the node did not return it. */
-  state: "present" | "withheld" | "erased";
-  /** Null unless the state is "present". */
-  value: Uint8Array | null;
-  /** The value, if it is UTF-8. */
-  text: string | null;
-  is_public: boolean;
-  /** The hash of the name, the version and the value. */
-  commitment: string;
-  entry_id: string;
-  leaf_index: number;
-  /** The position of the write in the transaction, from 0. Null if the entry is a "named-value". */
-  position: number | null;
-  /** The key with which the author's approver co-signed the version. Null if the author has no approver. */
-  approved_by: string | null;
-  /** The timestamp of the entry's block, in milliseconds since 1970. */
-  timestamp_ms: number;
-};
+export type Version = WithBytes<results.VersionFacts>;
 
 /** The proof of the latest version of a name, or the proof that the name has no value. */
 export class NamedValue extends Proof {
+  declare readonly facts: Fields & results.ProvenNameFacts;
+
   /** The number of the latest version, or 0 if the name has no value. */
   get version(): number {
-    return this.facts["version"];
+    return this.facts.version;
   }
 
   /** The state of the latest value. The proof contains the value only if the state is "present". */
-  get state(): Version["state"] | "absent" | "no-author" {
-    return this.facts["state"];
+  get state(): results.ProvenNameFacts["state"] {
+    return this.facts.state;
   }
 
   /** Whether the author's key is revoked. If the key was stolen, the thief may have written the value. */
   get authorRevoked(): boolean {
-    return this.facts["author_revoked"];
+    return this.facts.author_revoked;
   }
 
   /** The id of the approver, who is required to co-sign every version and has done so. Null if there is no approver. */
   get approver(): string | null {
-    return this.facts["approver"];
+    return this.facts.approver;
   }
 
   /** The approver's name. */
   get approverName(): string | null {
-    return this.facts["approver_name"];
+    return this.facts.approver_name;
   }
 
   /** The latest value, or null if the name is proven to have no value. Throws `Refused` if the value is withheld or erased. */
   override get value(): Uint8Array | null {
     const { state, version } = this;
-    if (state === "present" || state === "absent") return unhex(this.facts["value"]);
-    if (state === "no-author") throw new NotFound(`${this.facts["author"]} is no author's id`);
+    if (state === "present" || state === "absent") return unhex(this.facts.value);
+    if (state === "no-author") throw new NotFound(`${this.facts.author} is no author's id`);
     throw new Refused(`version ${version} exists, but its value is ${state}: read state first`, `VALUE_${state.toUpperCase()}`);
   }
 
   /** Like `value`, but decoded as UTF-8. Throws `Usage` if the value is not valid UTF-8. */
   get text(): string | null {
-    if (this.value && this.facts["text"] === null) throw new Usage(`version ${this.version} is no text: read value`);
-    return this.facts["text"];
+    if (this.value && this.facts.text === null) throw new Usage(`version ${this.version} is no text: read value`);
+    return this.facts.text;
   }
 
   /** The versions in the proof, oldest first. */
   get versions(): Version[] {
-    return this.facts["versions"].map(withBytes);
+    return this.facts.versions.map(withBytes);
   }
 }
 
 /** The facts of a version, with its value as bytes. @internal */
-export function withBytes(facts: Fields): Fields {
-  return { ...facts, value: unhex(facts["value"]) };
+export function withBytes<Result extends { value: string | null }>(facts: Result): WithBytes<Result> {
+  return { ...facts, value: unhex(facts.value) };
 }
 
 function unhex(digits: string | null): Uint8Array | null {

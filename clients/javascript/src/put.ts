@@ -8,6 +8,7 @@ import { type Checkpoint, certified } from "./log.js";
 import { type Judge, WRONG_ANSWER } from "./nodes.js";
 import { isLostRace, type LatestValues, MapValue, PutCall, PutValues } from "./program.js";
 import { behind, CHECKPOINT, type Dated } from "./recent.js";
+import type { Written } from "./results.js";
 import { findEntries, type Search } from "./rotation.js";
 
 /** How long the nodes are asked for a version that a writer specifies, and that the first one lacks. */
@@ -58,24 +59,6 @@ export type TransactionWrite = Item & { public?: boolean };
 
 /** `public` applies to the writes that do not set `public` themselves. */
 export type TransactionOptions = Partial<Omit<Putting, "ifVersion">>;
-
-/** A certified version. */
-export type Written = {
-  version: number;
-  entry_id: string;
-  leaf_index: number;
-  /** The position of the write in the transaction, from 0. Null if the entry is a "named-value". */
-  position: number | null;
-  /**
-   * Whether this call recorded the version. False if the name already had the value, or if an earlier call with the same
-   * idempotency key recorded the version.
-   */
-  is_new: boolean;
-  /** Whether a later version had already replaced this version. Only a repetition with an idempotency key reports that. */
-  is_replaced: boolean;
-  /** Whether the version is erased, in which case the call wrote nothing. Pass `ifVersion` to write the value again. */
-  is_erased: boolean;
-};
 
 type Mode = "single" | "list" | "transaction" | "draft";
 

@@ -10,8 +10,9 @@ import { certified, entriesAt, page } from "./log.js";
 import type { Judge } from "./nodes.js";
 import { ownBodies, type Reading } from "./own.js";
 import { Watcher } from "./program.js";
-import { withBytes } from "./proof.js";
+import { type WithBytes, withBytes } from "./proof.js";
 import { behind, CHECKPOINT } from "./recent.js";
+import type * as results from "./results.js";
 import type { Turns } from "./turns.js";
 
 /** The least time between two rounds. Members certify no more often under load. */
@@ -30,46 +31,12 @@ export type WatchOptions = Reading & IndexOptions & {
 };
 
 /** A version that was written or erased. The name hash and the leaf index together identify the version. */
-export type ChangedVersion = {
-  name_hash: string;
-  /** Null unless the state is "present". */
-  name: string | null;
-  /** Null for a restricted "named-value" whose body is missing. */
-  version: number | null;
-  state: "present" | "withheld" | "erased";
-  value: Uint8Array | null;
-  /** The value, if it is UTF-8. */
-  text: string | null;
-  is_public: boolean;
-  /** The entry that wrote the version. */
-  entry_id: string;
-  leaf_index: number;
-  /** The position of the write in the transaction, from 0. Null if the entry is a "named-value". */
-  position: number | null;
-  erased_at_leaf: number | null;
-};
+export type ChangedVersion = WithBytes<results.ChangedVersion>;
 
 /** One verified change of a register. Apply the change atomically, and store the cursor together with it. */
-export type Change = {
-  /** The event "current" means that every change up to `latest_as_of_ms` has been delivered. */
-  event: "write" | "erasure" | "key-change" | "revocation" | "current";
-  /** The author's id. */
-  author: string;
+export type Change = Omit<results.Change, "versions"> & {
   /** The versions that one entry wrote or erased. An erased version is not necessarily the latest version of the name. */
   versions: ChangedVersion[];
-  /** The entry that caused the change. Null for "current". */
-  leaf_index: number | null;
-  entry_id: string | null;
-  /** For a write: the author's key, and the approver's key if the author has an approver. */
-  signed_by: string | null;
-  approved_by: string | null;
-  latest_as_of_ms: number | null;
-  /** Pass this cursor to `watch` to resume after this change. */
-  cursor: string;
-  /** The weakest evidence, since the watch began, that no change is missing. */
-  rests_on: "two-indexes" | "one-index" | "log";
-  /** The institutions whose indexes were used. */
-  indexes: string[];
 };
 
 /** What the WebAssembly part wants next. Without a key, a round begins. */

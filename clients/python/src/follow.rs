@@ -67,7 +67,9 @@ impl Watch {
     fn next_change(&mut self, py: Python<'_>) -> PyResult<String> {
         let mut watch = self.watch.lock().unwrap_or_else(PoisonError::into_inner);
         let change = self.closer.wait(py, UNLIMITED, watch.next())?;
-        Ok(cairn_json::kv::change(&change).to_string())
+        Ok(cairn_json::write::text(&cairn_json::kv::Change::of(
+            &change,
+        )))
     }
 }
 
@@ -109,7 +111,7 @@ impl PageReader {
         loop {
             match reader.show(&page.entries, &page.verified, with_bodies) {
                 Ok(shown) => {
-                    let shown = shown.iter().map(ToString::to_string).collect();
+                    let shown = shown.iter().map(cairn_json::write::text).collect();
                     return Ok((shown, page.next_leaf));
                 }
                 Err(keys) => {

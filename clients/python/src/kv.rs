@@ -5,6 +5,8 @@ use cairn_client::kv::{
 };
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
+use cairn_json::kv::{ListedValue, ListingSummary};
+use cairn_json::write;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::verify;
@@ -15,8 +17,6 @@ use crate::key::Key;
 use crate::offline::id;
 use crate::runtime::{UNLIMITED, WriteCall, log_warning, raised, wait};
 
-/// The fields of `Written` in `register.py`.
-pub type Written = (u64, String, u64, bool, bool, bool, Option<u16>);
 /// A name, its value, whether that is public, and the version that it expects.
 pub type Value = (String, Vec<u8>, bool, Option<u64>);
 
@@ -42,27 +42,16 @@ pub struct PutRequest {
     allow_guessable: bool,
 }
 
-/// Records the values.
+/// Records the values, and returns their versions as JSON.
 pub fn put(
     py: Python<'_>,
     session: &Session,
     request: PutRequest,
     author: &Key,
-) -> PyResult<Vec<Written>> {
-    let fields = |written: kv::Written| {
-        (
-            written.version,
-            written.entry_id.to_string(),
-            written.leaf_index,
-            written.is_new,
-            written.is_replaced,
-            written.is_erased,
-            written.position,
-        )
-    };
+) -> PyResult<String> {
     let rows = run(py, session, request, Goal::Record, author)?.rows;
-    let written = rows.into_iter().filter_map(|row| row.written);
-    Ok(written.map(fields).collect())
+    let written = rows.iter().filter_map(|row| row.written.as_ref());
+    Ok(write::text(&Vec::from_iter(written)))
 }
 
 /// The canonical bytes of the signed transaction. `None`: the transaction needs no entry.
@@ -180,12 +169,12 @@ pub struct Listing(kv::Listing);
 impl Listing {
     /// The listing without its values, as JSON.
     fn summary(&self) -> String {
-        cairn_json::kv::listing_summary(&self.0).to_string()
+        write::text(&ListingSummary::of(&self.0))
     }
 
     /// Removes the first value, and returns it as JSON. All at once would need much more memory.
     fn take_value(&mut self) -> Option<String> {
         let (name, latest) = self.0.values.pop_first()?;
-        Some(cairn_json::kv::listed(&name, &latest).to_string())
+        Some(write::text(&ListedValue::of(name, &latest)))
     }
 }

@@ -69,10 +69,7 @@ impl Session {
 }
 
 fn status_json(status: &v1::EntryStatus, is_new: bool) -> String {
-    let json = write::message(v1::EntryStatus::schema(), &status.encode_to_vec());
-    let mut json = json.unwrap_or_default();
-    json["is_new"] = is_new.into();
-    json.to_string()
+    write::text(&cairn_json::entry::Status::of(status, is_new))
 }
 
 fn proof_pair(proof: proofs::Proof) -> (Vec<u8>, String) {
@@ -248,12 +245,7 @@ impl Session {
     }
 
     /// Puts values.
-    fn put(
-        &self,
-        py: Python<'_>,
-        request: kv::PutRequest,
-        author: &Key,
-    ) -> PyResult<Vec<kv::Written>> {
+    fn put(&self, py: Python<'_>, request: kv::PutRequest, author: &Key) -> PyResult<String> {
         kv::put(py, &self.session, request, author)
     }
 

@@ -4,7 +4,10 @@
 //! proven. Otherwise, the result is unknown.
 
 use bytes::Bytes;
-use cairn_json::proof;
+use cairn_json::entry::EntryFacts;
+use cairn_json::lottery::ApplicantFacts;
+use cairn_json::map::MapFacts;
+use cairn_json::proof::{self, Facts};
 use cairn_ledger::apps::health_codes::code;
 use cairn_ledger::apps::lottery;
 use cairn_ledger::data::records::erased::has_restricted_body;
@@ -30,8 +33,8 @@ pub struct Proof {
 }
 
 impl Proof {
-    fn new(session: &Session, file: v1::ProofFile, proven: Value) -> Proof {
-        let facts = proof::on_ledger(&session.chain, proven);
+    fn new(session: &Session, file: v1::ProofFile, proven: Facts) -> Proof {
+        let facts = proven.on_ledger(&session.chain);
         Proof { file, facts }
     }
 }
@@ -85,7 +88,7 @@ async fn entry_once(session: &Session, key: EntryKey) -> Result<Proof, Failure> 
         let message = format!("{node} sent another body than that of {key}");
         return Err(Failure::invalid_proof(message));
     }
-    let proven = proof::entry(&verified, &body);
+    let proven = Facts::Entry(EntryFacts::of(&verified, &body));
     let file = verify::entry_file(&session.chain, receipt, body);
     Ok(Proof::new(session, file, proven))
 }
@@ -100,7 +103,7 @@ async fn shown_body(session: &Session, leaf: u64) -> Result<Bytes, Failure> {
 pub async fn map(session: &Session, namespace: &str, key: &[u8]) -> Result<Proof, Failure> {
     let (receipt, value) = session.map_receipt(namespace, key).await?;
     let file = verify::map_file(&session.chain, receipt);
-    let proven = proof::map_value_at(&session.chain, &value, system::now_ms());
+    let proven = Facts::Map(MapFacts::of(&session.chain, &value, system::now_ms()));
     Ok(Proof::new(session, file, proven))
 }
 
@@ -120,7 +123,14 @@ pub async fn applicant(
     let verified = verify::applicant(&session.chain, &found, None);
     let (checked, checkpoint) = verified.map_err(rejected)?;
     let (chain, now_ms) = (&session.chain, system::now_ms());
-    let proven = proof::applicant_at(chain, &found, &checked, &checkpoint, false, now_ms);
+    let proven = Facts::Applicant(ApplicantFacts::of(
+        chain,
+        &found,
+        &checked,
+        &checkpoint,
+        false,
+        now_ms,
+    ));
     let file = verify::applicant_file(&session.chain, found);
     Ok(Proof::new(session, file, proven))
 }

@@ -1,49 +1,11 @@
 //! How a call ends: with an outcome for each value, or stopped before that.
 
+pub use cairn_json::kv::Written;
 use cairn_ledger::apps::kv::decide::{Decision, Outcome, Write};
-use cairn_ledger::apps::kv::value_id;
 use cairn_ledger::entry::NotSigned;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify::Content;
 use cairn_proto::v1::{self, RejectReason};
-
-/// A certified version.
-#[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Written {
-    /// The version number, starting at 1.
-    pub version: u64,
-    /// The id of the entry that wrote the version.
-    pub entry_id: Hash,
-    /// The entry's index in the log.
-    pub leaf_index: u64,
-    /// The position of the write, if the entry is a transaction.
-    pub position: Option<u16>,
-    /// Whether this call recorded the version. False if the name already had the value, or if an earlier call with the
-    /// same idempotency key recorded the version.
-    pub is_new: bool,
-    /// Whether a later version had already replaced this version. That is possible for a repetition with an
-    /// idempotency key, and for an unchanged row of an imported file.
-    pub is_replaced: bool,
-    /// Whether the version is erased, in which case the call wrote nothing. Set `if_version` to write the value
-    /// again.
-    pub is_erased: bool,
-}
-
-impl Written {
-    /// A version that another call has recorded.
-    pub(crate) fn found(state: &v1::KvState) -> Written {
-        Written {
-            version: state.version,
-            entry_id: Hash::from_slice(&state.entry_id).unwrap_or_default(),
-            leaf_index: state.leaf_index,
-            position: value_id(state).map(|id| id.position),
-            is_new: false,
-            is_replaced: false,
-            is_erased: false,
-        }
-    }
-}
 
 /// The actual or predicted outcome for one value of a call.
 #[derive(Debug, Clone)]

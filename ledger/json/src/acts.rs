@@ -12,7 +12,8 @@ use crate::words;
 pub const KEY: &str = "acts";
 
 /// The acts in a verified response.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Acts {
     /// The number of acts in the authority's log.
     pub total: u64,
@@ -23,7 +24,9 @@ pub struct Acts {
 }
 
 /// One act.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(test, schemars(rename = "ActFacts"))]
 pub struct Act {
     /// The position in the authority's log, from 0.
     pub index: u64,

@@ -8,12 +8,13 @@
 //! There is no network here, and no clock: the same functions run in nodes, in Python and in browsers.
 //!
 //! - Messages: [`read`] encodes them from JSON, [`write`](mod@write) shows them as JSON.
-//! - Proofs: [`proof`] verifies a proof file and shows what it proves, with the facts of a [`code`], a [`lottery`] or
-//!   a name (`kv`), and values of the `map` as their messages. [`newer`] distinguishes a proof of a later release
+//! - Results: each is one type, from which the JSON of every front end comes. They are in [`certificate`], [`entry`],
+//!   [`log`], [`map`], [`kv`], [`code`] and [`lottery`]. [`responses`] has those that HTTP adds to a response, and
+//!   `schema` describes all of them for the generators.
+//! - Proofs: [`proof`] verifies a proof file and shows what it proves. [`newer`] distinguishes a proof of a later release
 //!   from an invalid proof. [`saved`] finds the proof in responses that grpcurl or curl has saved, and [`acts`]
 //!   says which acts of an authority such a response contains.
-//! - Entries: [`mentions`] finds the authors that a body mentions, and [`log`] shows entries to an application that
-//!   reads the log.
+//! - Entries: [`mentions`] finds the authors that a body mentions.
 //! - Settings that the CLI and the client libraries share: [`lottery_rules`], [`gate_policy`].
 //! - Passes: [`pass`] creates them and shows a gate's verdict; [`scanned`] reads what scanners type.
 //! - Single values: [`words`] for enums and kinds of entries, [`duration`] for times, [`peer_id`] for
@@ -22,20 +23,23 @@
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
 pub mod acts;
+pub mod certificate;
 pub mod code;
 pub mod duration;
+pub mod entry;
 pub mod gate_policy;
 pub mod kv;
 pub mod log;
 pub mod lottery;
 pub mod lottery_rules;
-mod map;
+pub mod map;
 pub mod mentions;
 pub mod newer;
 pub mod pass;
 pub mod peer_id;
 pub mod proof;
 pub mod read;
+pub mod responses;
 pub mod saved;
 pub mod scanned;
 pub mod words;
@@ -43,18 +47,17 @@ pub mod write;
 
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
+mod schema;
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
 mod tests;
+
+/// How the schema describes a message of the `.proto` files.
+#[cfg(test)]
+type AnyMessage = serde_json::Map<String, serde_json::Value>;
 
 /// Fields with this name contain peer ids.
 const PEER_ID: &str = "peer_id";
 /// Wire types of protobuf.
 const VARINT: u64 = 0;
 const DELIMITED: u64 = 2;
-
-/// An object with the keys of both.
-fn joined(mut one: serde_json::Value, other: serde_json::Value) -> serde_json::Value {
-    if let (Some(one), serde_json::Value::Object(other)) = (one.as_object_mut(), other) {
-        one.extend(other);
-    }
-    one
-}

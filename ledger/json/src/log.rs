@@ -10,12 +10,47 @@ use bytes::Bytes;
 use cairn_ledger::apps::kv::recorded::{self, is_register_write};
 use cairn_ledger::data::records::erased::{self, ERASED_NAMESPACE, Position, ReadMap, ValueId};
 use cairn_ledger::runtime::signers::KEY_NAMESPACE;
+use cairn_ledger::verify::facts::ValueStatus;
 use cairn_ledger::verify::{VerifiedEntry, VerifiedValue};
 use cairn_proto::v1::{self, EntryKind, Visibility};
 use prost::Message as _;
-use serde_json::Value;
+use serde::Serialize;
 
-use crate::{kv, proof};
+use crate::entry::EntryContent;
+use crate::kv::{RegisterFacts, WriteFacts};
+
+/// An entry of the log. The entry is proven, but `height` and `timestamp_ms` come from the node and are not proven.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct LoggedEntry {
+    /// The entry.
+    #[serde(flatten)]
+    pub content: EntryContent,
+    /// What the entry has written to a register.
+    #[serde(flatten)]
+    pub register: Option<RegisterFacts<LoggedWrite>>,
+    /// The author's proven id, which stays the same when the author's key is rotated.
+    pub author_id: Option<String>,
+    /// The state "erased" is proven. However, a node could report an erased body as "withheld".
+    #[cfg_attr(test, schemars(extend("enum" = ["present", "withheld", "erased", "not-requested"])))]
+    pub body_state: &'static str,
+    /// The height of the entry's block.
+    pub height: u64,
+    /// The timestamp of the entry's block, in milliseconds since 1970.
+    pub timestamp_ms: u64,
+}
+
+/// One write of an entry of the log.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct LoggedWrite {
+    /// The write.
+    #[serde(flatten)]
+    pub write: WriteFacts,
+    /// Like the entry's `body_state`, for this value.
+    #[cfg_attr(test, schemars(extend("enum" = ["present", "withheld", "erased", "not-requested"])))]
+    pub state: &'static str,
+}
 
 /// A namespace of the map, and a key in it.
 pub type MapKey = (String, Vec<u8>);
@@ -59,7 +94,7 @@ impl LogReader {
         entries: &[v1::Entry],
         verified: &[VerifiedEntry],
         with_bodies: bool,
-    ) -> Result<Vec<Value>, Vec<MapKey>> {
+    ) -> Result<Vec<LoggedEntry>, Vec<MapKey>> {
         let pairs = || entries.iter().zip(verified);
         let facts = pairs().map(|(listed, verified)| self.facts(listed, verified, with_bodies));
         let facts = Vec::from_iter(facts);
@@ -67,16 +102,9 @@ impl LogReader {
         if !missing.is_empty() {
             return Err(Vec::from_iter(missing));
         }
-        let shown = pairs().zip(facts).map(|((listed, verified), facts)| {
-            let mut shown = proof::listed(listed, verified);
-            shown["author_id"] = facts.author_id.into();
-            shown["body_state"] = facts.body_state.into();
-            let writes = shown.get_mut(kv::WRITES_KEY).and_then(Value::as_array_mut);
-            for (write, state) in writes.into_iter().flatten().zip(facts.write_states) {
-                write["state"] = state.into();
-            }
-            shown
-        });
+        let shown = pairs()
+            .zip(facts)
+            .map(|((listed, verified), facts)| facts.logged(listed, verified));
         Ok(shown.collect())
     }
 
@@ -84,9 +112,6 @@ impl LogReader {
         let envelope = &verified.envelope;
         let (body, values) = signed(listed);
         let position = Position::Leaf(verified.leaf_index);
-        // A node that does not name the author has a release that claims no erasures either.
-        let is_claimed = listed.body_erased
-            || (listed.author_id.is_empty() && is_register_write(envelope.kind()));
         let entry = erased::Entry {
             id: &verified.id,
             envelope,
@@ -98,7 +123,9 @@ impl LogReader {
         } else if !with_bodies {
             "not-requested"
         } else {
-            self.state(is_claimed, |read| erased::erased_by(entry, read).ok()?)
+            self.state(listed.body_erased, |read| {
+                erased::erased_by(entry, read).ok()?
+            })
         };
         let claimed = BTreeSet::from_iter(&listed.erased_values);
         let write_state = |write: recorded::RecordedWrite| match write.position {
@@ -163,6 +190,36 @@ struct Facts {
     author_id: Option<String>,
     body_state: &'static str,
     write_states: Vec<&'static str>,
+}
+
+impl Facts {
+    fn logged(self, listed: &v1::Entry, verified: &VerifiedEntry) -> LoggedEntry {
+        let (body, values) = signed(listed);
+        let register = RegisterFacts::of(
+            Some(ValueStatus::MayBeReplaced),
+            &verified.envelope,
+            &body,
+            values,
+        );
+        let with_states = |writes: Vec<WriteFacts>| {
+            let writes = writes.into_iter().zip(self.write_states);
+            writes
+                .map(|(write, state)| LoggedWrite { write, state })
+                .collect()
+        };
+        LoggedEntry {
+            content: EntryContent::of(verified, &body),
+            register: register.map(|register| RegisterFacts {
+                named_value: register.named_value,
+                transaction: register.transaction,
+                writes: register.writes.map(with_states),
+            }),
+            author_id: self.author_id,
+            body_state: self.body_state,
+            height: listed.height,
+            timestamp_ms: listed.timestamp_ms,
+        }
+    }
 }
 
 /// The body and the values that the node has sent.

@@ -39,7 +39,7 @@ pub enum RulesError {
     /// The ledger's edition of the rules does not know a key.
     #[error(
         "{key}: needs edition {needed} of the rules, and the ledger uses edition {edition}; omit it, or wait until \
-         the members have switched: cairn rules show"
+         the members have upgraded the ledger"
     )]
     Edition {
         /// The key in the file.

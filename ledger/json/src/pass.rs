@@ -52,6 +52,7 @@ fn invalid(error: impl ToString) -> PassError {
 
 /// A pass, and what it shows.
 #[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "CreatedPass"))]
 pub struct Shown {
     /// The text of the QR code.
     pub pass: String,
@@ -162,14 +163,18 @@ pub fn check_id_card(number: Option<&str>) -> Result<(), PassError> {
 
 /// A gate's verdict.
 #[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "GateVerdict"))]
 pub struct Judged<'a> {
-    /// "accepted" or "rejected".
+    /// The gate's decision.
+    #[cfg_attr(test, schemars(extend("enum" = ["accepted", "rejected"])))]
     pub verdict: &'static str,
     /// Why the pass was rejected, as a stable name.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, schemars(with = "String"))]
     pub reason: Option<&'static str>,
     /// Why the pass was rejected, for people.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, schemars(with = "String"))]
     pub message: Option<String>,
     /// What the pass proves, if its proof is valid.
     #[serde(flatten, skip_serializing_if = "Option::is_none")]
@@ -205,6 +210,7 @@ impl Judged<'_> {
 
 /// What a pass proves, also if it was rejected.
 #[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PassFacts<'a> {
     /// The health code.
     pub code: String,

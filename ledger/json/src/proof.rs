@@ -1,35 +1,96 @@
 //! Verifies proof files, and shows what they prove as JSON.
 //!
-//! The packages, the HTTP interface and the command all show these objects. `cairn_ledger::verify::facts` works
-//! out what is in them.
+//! The client libraries, the HTTP API and the CLI all show these objects. `cairn_ledger::verify::facts` works out what
+//! is in them.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
 use bytes::Bytes;
-use cairn_ledger::apps::lottery::check::{Checked, Opening};
-use cairn_ledger::apps::lottery::facts::ApplicantFacts;
+use cairn_ledger::apps::lottery::check::Opening;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::verify::consistency::Extension;
-use cairn_ledger::verify::facts::{
-    self, CodeFacts, NotShown, PrizeFacts, ReadingTime, ValueStatus, not_shown,
-};
-use cairn_ledger::verify::{
-    self, ProofFileError, VerifiedEntry, VerifiedName, VerifiedValue, VerifyError,
-};
-use cairn_proto::schema::Described;
-use cairn_proto::v1::{self, SignaturePurpose};
+use cairn_ledger::verify::facts::ReadingTime;
+use cairn_ledger::verify::{self, ProofFileError, VerifyError};
+use cairn_proto::v1;
+use serde::Serialize;
 use serde_json::{Value, json};
 
-use crate::map::schema_of;
+use crate::acts::Acts;
+use crate::certificate::{CheckpointFacts, ConsistencyFacts};
+use crate::entry::EntryFacts;
+use crate::kv::NameFacts;
+use crate::lottery::ApplicantFacts;
+use crate::map::MapFacts;
+use crate::newer;
 use crate::saved::{self, Saved, SavedError};
-use crate::{code, joined, kv, lottery, newer, words, write};
 
-/// The key under which the facts of saved responses list the fields that their proof does not cover.
+/// The key of [`OnLedger::unproven_fields`].
 pub const UNPROVEN_KEY: &str = "unproven_fields";
 /// How many chains are kept.
 const MAX_CACHED_CHAINS: usize = 8;
+
+/// The facts that a proof establishes, and the ledger that they belong to.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(test, schemars(rename = "Proven{T}"))]
+pub struct OnLedger<T> {
+    /// The ledger's chain id.
+    pub chain_id: String,
+    /// The ledger's name.
+    pub ledger: String,
+    /// The facts.
+    #[serde(flatten)]
+    pub facts: T,
+    /// The acts of an authority, if the file is a saved response that proves the authority's log.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, schemars(with = "Acts"))]
+    pub acts: Option<Acts>,
+    /// If the file has saved responses, the fields that their proof does not cover.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, schemars(with = "Vec<String>"))]
+    pub unproven_fields: Option<Vec<String>>,
+}
+
+impl<T> OnLedger<T> {
+    fn new(chain: &Chain, facts: T) -> OnLedger<T> {
+        OnLedger {
+            chain_id: chain.id.to_string(),
+            ledger: chain.genesis.name.clone(),
+            facts,
+            acts: None,
+            unproven_fields: None,
+        }
+    }
+}
+
+/// The facts of any kind of proof.
+#[derive(Debug, Serialize)]
+#[serde(untagged)]
+#[expect(
+    clippy::large_enum_variant,
+    reason = "it is serialised at once, and never stored"
+)]
+pub enum Facts {
+    /// An entry.
+    Entry(EntryFacts),
+    /// A value of the map.
+    Map(MapFacts),
+    /// A name in a register.
+    Name(NameFacts),
+    /// A row of a lottery.
+    Applicant(ApplicantFacts),
+    /// A checkpoint alone.
+    Checkpoint(CheckpointFacts),
+    /// Two checkpoints of one log.
+    Consistency(ConsistencyFacts),
+}
+
+impl Facts {
+    /// The facts as JSON, with the ledger that they belong to.
+    pub fn on_ledger(self, chain: &Chain) -> Value {
+        json!(OnLedger::new(chain, self))
+    }
+}
 
 /// Why a proof file proves nothing.
 #[derive(Debug)]
@@ -98,28 +159,27 @@ pub fn verify_at(
 ) -> Result<Value, Unproven> {
     let Some(text) = saved::json_text(file) else {
         let file = verify::open_file(pinned, file).map_err(Unproven::File)?;
-        return facts_of(&*chain_of(&file.genesis)?, &file, opening, time);
+        let chain = chain_of(&file.genesis)?;
+        return Ok(facts_of(&chain, &file, opening, time)?.on_ledger(&chain));
     };
     let saved = saved::read(text).map_err(Unproven::Saved)?;
     saved.check_complete().map_err(Unproven::Saved)?;
     verify::check_genesis(pinned, &saved.file.genesis).map_err(Unproven::File)?;
     let chain = chain_of(&saved.file.genesis)?;
-    let mut facts = match saved.lone_checkpoint() {
+    let facts = match saved.lone_checkpoint() {
         Some(_) if opening.is_some() => return Err(Unproven::NoRow),
         Some(lone) => {
             let certified =
                 verify::certified(&chain, &lone.epoch_changes, lone.checkpoint.as_ref());
-            on_ledger(&chain, checkpoint(&certified.map_err(Unproven::Proof)?))
+            Facts::Checkpoint(CheckpointFacts::of(&certified.map_err(Unproven::Proof)?))
         }
         None => facts_of(&chain, &saved.file, opening, time)?,
     };
-    if let Some(acts) = crate::acts::Acts::of(&saved.file, saved.acts.as_ref()) {
-        facts[crate::acts::KEY] = serde_json::json!(acts);
-    }
-    facts[UNPROVEN_KEY] = unproven_fields(&chain, &saved)
-        .map_err(Unproven::Saved)?
-        .into();
-    Ok(facts)
+    Ok(json!(OnLedger {
+        acts: Acts::of(&saved.file, saved.acts.as_ref()),
+        unproven_fields: Some(unproven_fields(&chain, &saved).map_err(Unproven::Saved)?),
+        ..OnLedger::new(&chain, facts)
+    }))
 }
 
 /// Compares the fields of saved responses with their proof, which the caller has verified. Returns the names of the
@@ -133,7 +193,7 @@ pub fn unproven_fields(chain: &Chain, saved: &Saved) -> Result<Vec<String>, Save
             ReadingTime::Requested(now_ms),
         )
     };
-    saved.check_facts(|now_ms| facts_at(now_ms).unwrap_or_default())
+    saved.check_facts(|now_ms| facts_at(now_ms).map_or(Value::Null, |facts| facts.on_ledger(chain)))
 }
 
 /// Verifies the proof in a file of `chain`.
@@ -142,61 +202,44 @@ fn facts_of(
     file: &v1::ProofFile,
     opening: Option<&Opening<'_>>,
     time: ReadingTime,
-) -> Result<Value, Unproven> {
-    let proven = if let Some(proof) = &file.applicant {
+) -> Result<Facts, Unproven> {
+    Ok(if let Some(proof) = &file.applicant {
         let (checked, checkpoint) =
             verify::applicant(chain, proof, opening).map_err(Unproven::Proof)?;
-        applicant_at(
+        let is_opened = opening.is_some();
+        Facts::Applicant(ApplicantFacts::of(
             chain,
             proof,
             &checked,
             &checkpoint,
-            opening.is_some(),
+            is_opened,
             time.now_ms(),
-        )
+        ))
     } else if opening.is_some() {
         return Err(Unproven::NoRow);
     } else if let Some(receipt) = &file.map_receipt {
         let value = verify::map_receipt(chain, receipt).map_err(Unproven::Proof)?;
         let at_ms = time.status_ms(value.checkpoint.latest_as_of_ms());
-        match &file.earlier_states[..] {
-            [] => map_value_at(chain, &value, at_ms),
+        let facts = MapFacts::of(chain, &value, at_ms);
+        Facts::Map(match &file.earlier_states[..] {
+            [] => facts,
             earlier => {
-                let states = verify::code_history(&value, earlier).map_err(Unproven::Proof)?;
-                code_history_at(chain, &value, &states, at_ms)
+                facts.with_history(&verify::code_history(&value, earlier).map_err(Unproven::Proof)?)
             }
-        }
+        })
     } else if let Some(proof) = &file.kv {
-        name(&verify::kv(chain, proof).map_err(Unproven::Proof)?)
+        Facts::Name(NameFacts::of(
+            &verify::kv(chain, proof).map_err(Unproven::Proof)?,
+        ))
     } else if let Some(receipt) = &file.consistency {
-        consistency(&verify::consistency_receipt(chain, receipt).map_err(Unproven::Proof)?)
+        let extension = verify::consistency_receipt(chain, receipt).map_err(Unproven::Proof)?;
+        Facts::Consistency(ConsistencyFacts::of(Some(&extension)))
     } else {
         let receipt = file.receipt.clone().unwrap_or_default();
         let shown = (!file.body.is_empty()).then_some(&file.body[..]);
         let verified = verify::receipt(chain, &receipt, shown).map_err(Unproven::Proof)?;
-        entry(&verified, &file.body)
-    };
-    Ok(on_ledger(chain, proven))
-}
-
-/// A verified checkpoint.
-pub fn checkpoint(checkpoint: &CertifiedCheckpoint) -> Value {
-    let shown = json!({ "kind": "checkpoint", "certificate": certificate(checkpoint) });
-    joined(shown, limits(&not_shown::of_checkpoint()))
-}
-
-/// A checkpoint that is proven to extend the held one.
-pub fn consistency(extension: &Extension) -> Value {
-    let shown =
-        json!({ "kind": "consistency", "extends": true, "held": certificate(&extension.held) });
-    joined(checkpoint(&extension.checkpoint), shown)
-}
-
-/// Adds the ledger to what was proven.
-pub fn on_ledger(chain: &Chain, mut proven: Value) -> Value {
-    proven["chain_id"] = chain.id.to_string().into();
-    proven["ledger"] = chain.genesis.name.clone().into();
-    proven
+        Facts::Entry(EntryFacts::of(&verified, &file.body))
+    })
 }
 
 /// The chain of a genesis. Those of the last files are kept, because checking a genesis takes longer than
@@ -213,184 +256,4 @@ fn chain_of(genesis: &Bytes) -> Result<Arc<Chain>, Unproven> {
     known.insert(0, chain.clone());
     known.truncate(MAX_CACHED_CHAINS);
     Ok(chain)
-}
-
-/// A verified entry. `body` is empty if it is not known.
-pub fn entry(entry: &VerifiedEntry, body: &Bytes) -> Value {
-    let has_body = body.len() as u64 == entry.envelope.body_len;
-    let not_shown = not_shown::of_receipt(entry.envelope.kind(), has_body);
-    joined(content(entry, body, &[]), limits(&not_shown))
-}
-
-/// What an entry says, and who signed it.
-fn content(entry: &VerifiedEntry, body: &Bytes, values: &[Bytes]) -> Value {
-    let signer = |(key, purpose): &(Bytes, SignaturePurpose)| {
-        let purpose = match purpose {
-            SignaturePurpose::Approval => "approval",
-            _ => "author",
-        };
-        json!({ "public_key": hex::encode(key), "purpose": purpose })
-    };
-    let signers: Vec<Value> = entry.signers.iter().map(signer).collect();
-    let kind = cairn_ledger::engine::kinds::of(entry.envelope.kind());
-    let kind = kind.filter(|_| body.len() as u64 == entry.envelope.body_len);
-    let shown = json!({
-        "kind": "entry",
-        "entry_id": entry.id.to_string(),
-        "leaf_index": entry.leaf_index,
-        "entry_kind": words::kind_word(entry.envelope.kind()),
-        "envelope": to_json(&entry.envelope),
-        "signers": signers,
-        "body": kind.and_then(|kind| write::message((kind.body)(), body)),
-        "certificate": certificate(&entry.checkpoint),
-    });
-    match ValueStatus::of(entry.envelope.kind(), entry.leaf_index, None) {
-        Some(status) => joined(
-            shown,
-            kv::of_entry(Some(status), &entry.envelope, body, values),
-        ),
-        None => shown,
-    }
-}
-
-/// A verified entry of a listing, with what the node says about its block.
-pub fn listed(listed: &v1::Entry, verified: &VerifiedEntry) -> Value {
-    let signed = listed.entry.as_ref();
-    let body = signed.map(|signed| signed.body.clone()).unwrap_or_default();
-    let values = signed.map_or(&[][..], |signed| &signed.values);
-    let mut shown = content(verified, &body, values);
-    shown["height"] = listed.height.into();
-    shown["timestamp_ms"] = listed.timestamp_ms.into();
-    shown
-}
-
-/// A verified value of the map, or its absence, and what it means at `now_ms`.
-pub fn map_value_at(chain: &Chain, value: &VerifiedValue, now_ms: u64) -> Value {
-    joined(stored(value), map_facts(chain, value, now_ms))
-}
-
-/// Like [`map_value_at`] for a health code, with all its verified `states`.
-pub fn code_history_at(
-    chain: &Chain,
-    value: &VerifiedValue,
-    states: &[v1::CodeState],
-    now_ms: u64,
-) -> Value {
-    let mut shown = map_value_at(chain, value, now_ms);
-    shown["states"] = states.iter().map(to_json).collect();
-    joined(shown, limits(&not_shown::of_code_history()))
-}
-
-/// The verified versions under a name, or their absence.
-pub fn name(name: &VerifiedName) -> Value {
-    let mut shown = kv::facts(name);
-    shown["certificate"] = certificate(&name.checkpoint);
-    joined(shown, limits(&not_shown::of_name(name)))
-}
-
-/// What a verified value of the map means at `now_ms`, without the value itself.
-pub fn map_facts(chain: &Chain, value: &VerifiedValue, now_ms: u64) -> Value {
-    let mut shown = json!({ "certificate": certificate(&value.checkpoint) });
-    if let Some(facts) = facts::lottery(chain, value) {
-        let limits = limits(&not_shown::of_lottery(&facts));
-        return joined(joined(shown, lottery::facts(&facts)), limits);
-    }
-    if value.namespace == cairn_ledger::apps::health_codes::code::NAMESPACE {
-        let status = match CodeFacts::of(value, now_ms) {
-            Ok(facts) => code::status(&value.key, facts.as_ref()),
-            Err(_) => code::unknown(&value.key),
-        };
-        shown = joined(shown, status);
-    }
-    joined(shown, limits(&not_shown::of_value(value)))
-}
-
-/// A verified value of the map as it is stored, or its absence.
-fn stored(value: &VerifiedValue) -> Value {
-    let found = value.value.as_ref();
-    json!({
-        "kind": "map",
-        "namespace": value.namespace,
-        "key": hex::encode(&value.key),
-        "value": found.map(|found| map_message(&value.namespace, &value.key, found)),
-        "certificate": certificate(&value.checkpoint),
-    })
-}
-
-/// A value of the map as its message, or as hex digits if it is none.
-pub(crate) fn map_message(namespace: &str, key: &[u8], value: &[u8]) -> Value {
-    let schema = schema_of(namespace, key);
-    let shown = schema.and_then(|schema| write::message(schema, value));
-    shown.unwrap_or_else(|| hex::encode(value).into())
-}
-
-/// An applicant's verified result for a reader at `now_ms`. `is_opened`: it was also verified whose row
-/// it is.
-pub fn applicant_at(
-    chain: &Chain,
-    proof: &v1::ApplicantProof,
-    checked: &Checked,
-    checkpoint: &CertifiedCheckpoint,
-    is_opened: bool,
-    now_ms: u64,
-) -> Value {
-    let facts = ApplicantFacts::of(chain, proof, checked);
-    let prize = PrizeFacts::of(checked, checkpoint, now_ms);
-    let mut shown = row(proof, checked, checkpoint);
-    shown["result"] = lottery::result(checked, &facts, prize);
-    let limits = limits(&not_shown::of_applicant(&facts, is_opened));
-    joined(joined(shown, lottery::facts(&facts.lottery)), limits)
-}
-
-fn row(proof: &v1::ApplicantProof, checked: &Checked, checkpoint: &CertifiedCheckpoint) -> Value {
-    json!({
-        "kind": "applicant",
-        "lottery_id": hex::encode(&proof.lottery_id),
-        "serial": proof.serial,
-        "result": lottery::verdict(checked),
-        "tiers": checked.tiers,
-        "place": to_json(&checked.place),
-        "lottery": to_json(&checked.lottery),
-        "certificate": certificate(checkpoint),
-    })
-}
-
-/// What a proof does not show, each with its key and its text.
-pub fn not_shown(all: &[NotShown]) -> Value {
-    let one = |one: &NotShown| json!({ "key": one.key(), "text": one.to_string() });
-    all.iter().map(one).collect()
-}
-
-fn limits(all: &[NotShown]) -> Value {
-    json!({ "not_shown": not_shown(all) })
-}
-
-/// The certificate of a result.
-pub fn certificate(checkpoint: &CertifiedCheckpoint) -> Value {
-    let header = checkpoint.header();
-    let times = checkpoint.to_proto().cosignatures;
-    let cosigners = checkpoint
-        .signers()
-        .zip(times)
-        .map(|(member, cosignature)| {
-            json!({
-                "institution": member.institution,
-                "role": words::word(member.role().short_name()),
-                "cosigned_at_ms": cosignature.cosigned_at_ms,
-            })
-        });
-    json!({
-        "height": header.height,
-        "tree_size": header.tree_size,
-        "epoch": header.epoch,
-        "header_hash": checkpoint.header_hash().to_string(),
-        "certified_by_ms": checkpoint.certified_by_ms(),
-        "latest_as_of_ms": checkpoint.latest_as_of_ms(),
-        "detect_only": checkpoint.detect_only() || checkpoint.members_detect_only(),
-        "cosigners": cosigners.collect::<Vec<Value>>(),
-    })
-}
-
-fn to_json<M: prost::Message + Described>(message: &M) -> Value {
-    write::message(M::schema(), &message.encode_to_vec()).unwrap_or_default()
 }

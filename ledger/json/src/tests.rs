@@ -164,10 +164,10 @@ fn a_message_with_too_many_values_is_not_shown() {
         leaf_indexes: vec![1; 100],
     };
     let bytes = request.encode_to_vec();
-    let shown = |most| write::limited(schema, &bytes, most, &|_, _| None);
+    let shown = |most| write::limited(schema, &bytes, most);
     assert_eq!(shown(50), Err(Unshown::TooManyValues));
     assert_eq!(shown(200).unwrap()["leaf_indexes"][99], 1);
-    let cut = write::limited(schema, &bytes[..9], 200, &|_, _| None);
+    let cut = write::limited(schema, &bytes[..9], 200);
     assert_eq!(cut, Err(Unshown::Invalid));
 }
 

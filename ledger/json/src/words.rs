@@ -36,8 +36,8 @@ pub fn parse_kind(text: &str) -> Result<&'static Kind, String> {
 /// only the hashes of its values.
 pub fn parse_form_kind(text: &str) -> Result<&'static Kind, String> {
     if text == kind_word(EntryKind::Transaction) {
-        let message = "a transaction cannot be created from a form or from fields; write values with cairn kv put, \
-                       or with put or transaction in a client library";
+        let message = "a transaction cannot be created from a form or from fields; write the values with a put, \
+                       or with a transaction of a client library";
         return Err(message.to_owned());
     }
     find_kind(text, |kind| kind != EntryKind::Transaction)

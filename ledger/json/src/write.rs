@@ -5,15 +5,13 @@ use std::cell::Cell;
 use cairn_ledger::apps::kv::recorded;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::engine::kinds;
-use cairn_proto::schema::{Described as _, Field, Kind, Schema};
+use cairn_proto::schema::{Described, Field, Kind, Schema};
 use cairn_proto::v1;
 use prost::encoding::decode_varint;
-use serde_json::{Map, Value};
+use serde::Serialize;
+use serde_json::{Map, Value, json};
 
 use crate::{PEER_ID, VARINT, kv, peer_id, words};
-
-/// Shows a message in another way than field by field: the HTTP interface shows proofs as files.
-pub type Instead<'a> = &'a dyn Fn(&Schema, &[u8]) -> Option<Value>;
 
 /// Why a message cannot be shown.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -37,8 +35,8 @@ pub fn draft(bytes: &[u8]) -> Option<Value> {
     }
     if recorded::is_register_write(envelope.kind()) {
         let writes = recorded::writes(&envelope, &entry.body, &entry.values);
-        let writes = writes.map(|writes| writes.iter().map(kv::write).collect::<Value>());
-        shown[kv::WRITES_KEY] = writes.into();
+        let writes = writes.map(|writes| Vec::from_iter(writes.iter().map(kv::WriteFacts::of)));
+        shown[kv::WRITES_KEY] = json!(writes);
     }
     Some(shown)
 }
@@ -46,40 +44,39 @@ pub fn draft(bytes: &[u8]) -> Option<Value> {
 /// A message as JSON, from its bytes. `None` if they are none. Fields that the schema does not know
 /// are left out.
 pub fn message(schema: &Schema, bytes: &[u8]) -> Option<Value> {
-    limited(schema, bytes, usize::MAX, &|_, _| None).ok()
+    limited(schema, bytes, usize::MAX).ok()
 }
 
-/// Like [`message`], with at most so many values. `instead` is asked first about each inner message.
-pub fn limited(
-    schema: &Schema,
-    bytes: &[u8],
-    most: usize,
-    instead: Instead<'_>,
-) -> Result<Value, Unshown> {
-    Writer::new(most, instead, true).whole(schema, bytes)
+/// A decoded message as JSON.
+pub fn typed<M: prost::Message + Described>(decoded: &M) -> Value {
+    message(M::schema(), &decoded.encode_to_vec()).unwrap_or_default()
+}
+
+/// A result as the text of its JSON.
+pub fn text(result: &impl Serialize) -> String {
+    // That fails only for a map whose keys are not strings, which no result has.
+    serde_json::to_string(result).unwrap_or_default()
+}
+
+/// Like [`message`], with at most so many values.
+pub fn limited(schema: &Schema, bytes: &[u8], most: usize) -> Result<Value, Unshown> {
+    Writer::new(most, true).whole(schema, bytes)
 }
 
 /// Like [`limited`], with the bodies of entries as hex digits, each of which is one value.
-pub fn with_hex_bodies(
-    schema: &Schema,
-    bytes: &[u8],
-    most: usize,
-    instead: Instead<'_>,
-) -> Result<Value, Unshown> {
-    Writer::new(most, instead, false).whole(schema, bytes)
+pub fn with_hex_bodies(schema: &Schema, bytes: &[u8], most: usize) -> Result<Value, Unshown> {
+    Writer::new(most, false).whole(schema, bytes)
 }
 
-struct Writer<'a> {
-    instead: Instead<'a>,
+struct Writer {
     decodes_bodies: bool,
     /// How many values there may still be. `None`: there were too many.
     left: Cell<Option<usize>>,
 }
 
-impl<'a> Writer<'a> {
-    fn new(most: usize, instead: Instead<'a>, decodes_bodies: bool) -> Self {
+impl Writer {
+    fn new(most: usize, decodes_bodies: bool) -> Self {
         Writer {
-            instead,
             decodes_bodies,
             left: Cell::new(Some(most)),
         }
@@ -144,10 +141,7 @@ impl<'a> Writer<'a> {
 
     fn delimited(&self, field: &Field, mut content: &[u8]) -> Option<Vec<Value>> {
         Some(vec![match field.kind {
-            Kind::Message(schema) => match (self.instead)(schema, content) {
-                Some(shown) => shown,
-                None => self.message(schema, content)?,
-            },
+            Kind::Message(schema) => self.message(schema, content)?,
             Kind::String => std::str::from_utf8(content).ok()?.into(),
             Kind::Bytes if field.name == PEER_ID => peer_id::text(content).into(),
             Kind::Bytes => {

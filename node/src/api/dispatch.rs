@@ -1,8 +1,8 @@
 //! Dispatches every call: finds its row in `methods`, checks access and load, runs it on the thread for
 //! its kind of work (`pools`) within the client's deadline, and counts the bytes of request and response
 //! (`request_budget`, `response_budget`). For each client address, only a few long reads run at once.
-//! Errors that tonic or the runtime returns get an `ErrorInfo`, too. Browsers' calls (`grpc_web`) and
-//! calls with JSON (`json`) are converted first, and other HTTP requests go to the pages.
+//! Errors that tonic or the runtime returns get an `ErrorInfo`, too. Browsers' calls (`grpc_web`) are
+//! converted first, calls with JSON (`json`) reach the handlers directly, and other HTTP requests go to the pages.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -11,19 +11,22 @@ use axum::response::IntoResponse as _;
 use cairn_ledger::data::inbox::MEMBER_HEADER;
 use http_body::Body as HttpBody;
 use http_body_util::Full;
+use tokio::sync::OwnedSemaphorePermit;
 use tokio_util::task::AbortOnDropHandle;
 use tonic::body::Body;
 use tonic::codegen::http::header::{CONTENT_TYPE, RETRY_AFTER};
-use tonic::codegen::http::{HeaderMap, HeaderValue, Request, Response, StatusCode};
+use tonic::codegen::http::{Extensions, HeaderMap, HeaderValue, Request, Response, StatusCode};
 use tonic::codegen::{Bytes, StdError};
 use tonic::service::Routes;
 use tonic::{Code, Status};
 use tower::Service;
 
 use super::access::Callers;
-use super::errors::{self, Failure, members_only, no_registers, overloaded, reason};
+use super::errors::{
+    self, Failure, members_only, no_registers, overloaded, reason, unknown_method,
+};
 use super::http::grpc_web::{self, BrowserRequest};
-use super::http::json::{self, HttpApi, RoutedRequest};
+use super::http::json::{self, Content, HttpApi, RoutedRequest};
 use super::limits::MAX_REQUEST;
 use super::limits::connections::{Connection, DeferredLongRead};
 use super::limits::deadline::call_timeout;
@@ -31,6 +34,7 @@ use super::limits::pools::{SchedulingDelay, Work, WorkerPools};
 use super::limits::request_budget::{self, Messages, read_body};
 use super::limits::response_budget;
 use super::methods::{Consistency, Method, Nodes, OTHER, Responses};
+use super::services::disk_reads;
 use crate::monitoring::metrics::Metrics;
 
 /// Where tonic puts details.
@@ -150,16 +154,12 @@ impl Dispatcher {
         }
     }
 
-    /// A call over HTTP with JSON. It becomes a gRPC call, so the same rights and limits apply. Converting
-    /// takes long for large messages, so it runs on the thread for long reads or for writes.
+    /// A call over HTTP with JSON, with the same rights and limits as a gRPC call.
     async fn http<B>(self: Arc<Self>, request: Request<B>, connection: Connection) -> Response<Body>
     where
         B: HttpBody<Data = Bytes> + Send + 'static,
         B::Error: Into<StdError>,
     {
-        let Some(api) = self.http_api.clone() else {
-            return busy_page();
-        };
         let routed = match RoutedRequest::of(&request) {
             Ok(routed) => routed,
             Err(answer) => return self.counted(*answer, &connection),
@@ -167,43 +167,98 @@ impl Dispatcher {
         let Some(method) = Method::at(routed.method()) else {
             return self.counted(json::error_response(&unknown_method()), &connection);
         };
+        // Parsing a long body would delay the short reads.
         let work = match method.work {
-            Work::Read => Work::Export,
+            Work::Read if routed.has_body() => Work::Export,
             work => work,
         };
-        let pool = self.pools.as_ref().and_then(|pools| pools.of(work));
+        let body = Body::new(request.into_body());
         let dispatcher = self.clone();
-        let response = Box::pin(async move {
-            let body = Body::new(request.into_body());
-            let body = dispatcher
-                .requests
-                .bound(body, connection.limits(), Messages::One);
-            let answer = match routed.request(Body::new(body), api.largest_entry()).await {
-                Ok(request) => {
-                    let answer = dispatcher.clone().grpc(request, connection.clone()).await;
-                    let exports = &connection.limits().exports;
-                    let _permit = match work {
-                        Work::Export => exports.acquire().await.ok(),
-                        _ => None,
-                    };
-                    api.answer(&routed, answer).await
-                }
-                Err(status) => {
-                    dispatcher
-                        .metrics
-                        .call(method.label(), status.code(), Duration::ZERO);
-                    json::error_response(&status)
-                }
+        let response = async move {
+            let outcome = dispatcher
+                .http_call(&routed, body, &connection, method)
+                .await;
+            dispatcher.counted(routed.response(outcome), &connection)
+        };
+        self.on_pool(work, response).await.unwrap_or_else(busy_page)
+    }
+
+    async fn http_call(
+        &self,
+        routed: &RoutedRequest,
+        body: Body,
+        connection: &Connection,
+        method: &'static Method,
+    ) -> Result<Content, Status> {
+        let api = self.http_api.as_ref().ok_or_else(unknown_method)?;
+        self.admit(method)?;
+        let body = Body::new(
+            self.requests
+                .bound(body, connection.limits(), Messages::One),
+        );
+        let request = routed.request(body, api.largest_entry()).await;
+        let began = Instant::now();
+        let reply = async {
+            let mut request = request?;
+            let timeout = call_timeout(request.metadata().as_ref());
+            request.extensions_mut().insert(connection.clone());
+            let reply = async {
+                let _permit = long_read(method, connection, request.extensions_mut()).await;
+                api.call(routed, request).await
             };
-            dispatcher.counted(answer, &connection)
-        });
-        match pool {
-            None => response.await,
-            Some(pool) => {
-                let response = AbortOnDropHandle::new(pool.spawn(response)).await;
-                response.unwrap_or_else(|_| busy_page())
-            }
+            tokio::time::timeout(timeout, reply)
+                .await
+                .map_err(|_| deadline_exceeded())?
+        };
+        let reply = reply.await.map_err(errors::with_error_info);
+        let code = reply.as_ref().map_or_else(Status::code, |_| Code::Ok);
+        self.metrics.call(method.label(), code, began.elapsed());
+        let reply = reply?;
+        if method.work == Work::Write || !reply.is_long {
+            return Ok(disk_reads::answer(reply.present).await?.into_inner());
         }
+        let _permit = connection.limits().exports.acquire().await.ok();
+        let content = self
+            .on_pool(Work::Export, async move { (reply.present)() })
+            .await;
+        content.unwrap_or_else(|| Err(errors::stopping()))
+    }
+
+    /// Runs `task` on the thread for this kind of work. `None`: the task has failed.
+    async fn on_pool<T: Send + 'static>(
+        &self,
+        work: Work,
+        task: impl Future<Output = T> + Send + 'static,
+    ) -> Option<T> {
+        // In a box, so that it is not copied each time that it is moved.
+        let task = Box::pin(task);
+        match self.pools.as_ref().and_then(|pools| pools.of(work)) {
+            None => Some(task.await),
+            Some(pool) => AbortOnDropHandle::new(pool.spawn(task)).await.ok(),
+        }
+    }
+
+    /// Refuses a call that these callers may not make, that this node does not serve, or that would overload it.
+    fn admit(&self, method: &Method) -> Result<(), Status> {
+        let (label, status) = if let Err(status) = method.admit(self.callers) {
+            (OTHER, status)
+        } else if method.nodes != Nodes::Any && self.member.is_none() {
+            // A replica does not forward calls, so that load spikes do not reach the members.
+            let status = match method.consistency {
+                Consistency::Linearizable => no_registers(),
+                Consistency::Local => members_only(),
+            };
+            (method.label(), status)
+        } else if self.delay.rejects(method.work) {
+            (
+                "(rejected)",
+                overloaded("this node is overloaded; try another node"),
+            )
+        } else {
+            return Ok(());
+        };
+        self.metrics.call(label, status.code(), Duration::ZERO);
+        Err(status)
     }
 
     /// The answer, counted against the client's budget.
@@ -221,35 +276,22 @@ impl Dispatcher {
         B: HttpBody<Data = Bytes> + Send + 'static,
         B::Error: Into<StdError>,
     {
-        let refuse = |status: Status| {
-            self.metrics.call(OTHER, status.code(), Duration::ZERO);
-            status.into_http()
-        };
         let Some(method) = Method::at(request.uri().path()) else {
-            return refuse(unknown_method());
-        };
-        if let Err(status) = method.admit(self.callers) {
-            return refuse(status);
-        }
-        if method.nodes == Nodes::Any {
-            return self.run(request, connection, method).await;
-        }
-        // A replica does not forward calls, so that load spikes do not reach the members.
-        let Some(member) = self.member.clone() else {
-            let status = match method.consistency {
-                Consistency::Linearizable => no_registers(),
-                Consistency::Local => members_only(),
-            };
             self.metrics
-                .call(method.label(), status.code(), Duration::ZERO);
-            return status.into_http();
+                .call(OTHER, Code::Unimplemented, Duration::ZERO);
+            return unknown_method().into_http();
         };
-        let mut response = self.run(request, connection, method).await;
-        response.headers_mut().insert(MEMBER_HEADER, member);
+        let mut response = match self.admit(method) {
+            Ok(()) => self.clone().run(request, connection, method).await,
+            Err(status) => status.into_http(),
+        };
+        if let Some(member) = self.member.as_ref().filter(|_| method.nodes != Nodes::Any) {
+            response.headers_mut().insert(MEMBER_HEADER, member.clone());
+        }
         response
     }
 
-    /// Runs a call on the thread for its kind of work, unless the node is overloaded.
+    /// Runs a call on the thread for its kind of work.
     async fn run<B>(
         self: Arc<Self>,
         request: Request<B>,
@@ -260,23 +302,10 @@ impl Dispatcher {
         B: HttpBody<Data = Bytes> + Send + 'static,
         B::Error: Into<StdError>,
     {
-        let work = method.work;
-        if self.delay.rejects(work) {
-            let code = Code::ResourceExhausted;
-            self.metrics.call("(rejected)", code, Duration::ZERO);
-            return overloaded("this node is overloaded; try another node").into_http();
-        }
-        match self.pools.as_ref().and_then(|pools| pools.of(work)) {
-            // In a box, so that it is not copied each time that it is moved.
-            None => Box::pin(self.call(request, connection, method)).await,
-            Some(pool) => {
-                let dispatcher = self.clone();
-                let response =
-                    Box::pin(async move { dispatcher.call(request, connection, method).await });
-                let response = AbortOnDropHandle::new(pool.spawn(response)).await;
-                response.unwrap_or_else(|_| Status::internal("the call failed").into_http())
-            }
-        }
+        let dispatcher = self.clone();
+        let response = async move { dispatcher.call(request, connection, method).await };
+        let response = self.on_pool(method.work, response).await;
+        response.unwrap_or_else(|| Status::internal("the call failed").into_http())
     }
 
     /// Serves a page. Short pages run on this thread; long ones run on the thread for long reads, with a limit
@@ -293,7 +322,7 @@ impl Dispatcher {
         // The body of a request for a page is ignored.
         let request = request.map(|_| Body::empty());
         let dispatcher = self.clone();
-        let response = Box::pin(async move {
+        let response = async move {
             let _permit = match work {
                 Work::Export => connection.long_read().await,
                 _ => None,
@@ -308,14 +337,8 @@ impl Dispatcher {
                     .count(body, connection.clone(), None)
                     .await,
             )
-        });
-        match self.pools.as_ref().and_then(|pools| pools.of(work)) {
-            None => response.await,
-            Some(pool) => {
-                let response = AbortOnDropHandle::new(pool.spawn(response)).await;
-                response.unwrap_or_else(|_| busy_page())
-            }
-        }
+        };
+        self.on_pool(work, response).await.unwrap_or_else(busy_page)
     }
 
     async fn call<B>(
@@ -349,16 +372,10 @@ impl Dispatcher {
         let mut request = request.map(bounded);
         let response = async {
             // A request is buffered completely, within its budget and timeout, before it waits for a permit.
-            let mut _permit = None;
             if method.work == Work::Export {
                 request = buffered(request).await?;
-                match method.consistency {
-                    Consistency::Local => _permit = connection.long_read().await,
-                    Consistency::Linearizable => {
-                        request.extensions_mut().insert(DeferredLongRead);
-                    }
-                }
             }
+            let _permit = long_read(method, &connection, request.extensions_mut()).await;
             match routes.call(request).await {
                 Ok(answer) => Ok(answer),
                 Err(never) => match never {},
@@ -377,6 +394,22 @@ impl Dispatcher {
         self.metrics.call(label, code, began.elapsed());
         let (head, body) = answer.into_parts();
         Response::from_parts(head, self.responses.count(body, connection, stream).await)
+    }
+}
+
+/// The permit for a long read. A linearizable read takes its permit later, so that it holds none during the barrier.
+async fn long_read(
+    method: &Method,
+    connection: &Connection,
+    extensions: &mut Extensions,
+) -> Option<OwnedSemaphorePermit> {
+    match (method.work, method.consistency) {
+        (Work::Export, Consistency::Local) => connection.long_read().await,
+        (Work::Export, Consistency::Linearizable) => {
+            extensions.insert(DeferredLongRead);
+            None
+        }
+        _ => None,
     }
 }
 
@@ -403,11 +436,6 @@ async fn buffered(request: Request<Body>) -> Result<Request<Body>, Status> {
 fn is_grpc(headers: &HeaderMap) -> bool {
     let kind = headers.get(CONTENT_TYPE).map(|kind| kind.as_bytes());
     kind.is_some_and(|kind| kind.starts_with(b"application/grpc"))
-}
-
-fn unknown_method() -> Status {
-    let message = "there is no such method";
-    Failure::new(Code::Unimplemented, reason::METHOD_UNKNOWN, message).into()
 }
 
 fn deadline_exceeded() -> Status {

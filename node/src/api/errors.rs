@@ -87,6 +87,12 @@ pub fn withheld() -> Status {
         .into()
 }
 
+/// This listener has no such method.
+pub fn unknown_method() -> Status {
+    let message = "there is no such method";
+    Failure::new(Code::Unimplemented, reason::METHOD_UNKNOWN, message).into()
+}
+
 /// A dry run ended without a result.
 pub fn check_failed() -> Status {
     let message = "this node could not check the entry against the rules, so it does not know whether they would \

@@ -212,7 +212,7 @@ mod tests {
             assert!(
                 in_memory.contains(&name)
                     || body.contains(" answer(")
-                    || body.contains("self.read(")
+                    || body.contains(".answer(")
                     || body.contains("mapreads::read("),
                 "make the answer of {name} within disk_reads::answer"
             );

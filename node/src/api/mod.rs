@@ -141,7 +141,8 @@ impl ApiServer {
         callers: Callers,
         admitted: Option<Admitted>,
     ) -> anyhow::Result<()> {
-        let services = self.services(callers)?;
+        let mut api = HttpApi::new(self.backend.clone(), self.chain.clone());
+        let services = self.services(callers, &mut api)?;
         let names = services.names();
         let (health, health_service) = health_service(&names).await;
         let following = follow_health(self.backend.clone(), health, names, self.stop.clone());
@@ -164,7 +165,6 @@ impl ApiServer {
         }
         let (dispatcher, public) = match callers {
             Callers::Public => {
-                let api = HttpApi::new(self.backend.clone(), self.chain.clone());
                 let dispatcher = dispatcher
                     .with_pools(self.pools.clone(), delay.clone())
                     .with_http(api);
@@ -195,8 +195,9 @@ impl ApiServer {
         Ok(())
     }
 
-    /// The services of a listener. The table in `methods` decides who may call their methods.
-    fn services(&self, callers: Callers) -> anyhow::Result<ServiceList> {
+    /// The services of a listener, whose handlers are also added to `http`. The table in `methods` decides who may
+    /// call their methods.
+    fn services(&self, callers: Callers, http: &mut HttpApi) -> anyhow::Result<ServiceList> {
         let (backend, chain) = (&self.backend, &self.chain);
         let restricted = match callers.see_restricted() {
             true => RestrictedAccess::Shown(self.audit_log.clone()),
@@ -209,39 +210,48 @@ impl ApiServer {
             inbox: member.inbox.clone(),
             index: member.index.clone(),
         });
-        let ledger = ledger::LedgerApi::new(
+        let ledger = Arc::new(ledger::LedgerApi::new(
             backend.clone(),
             chain.clone(),
             self.stop.clone(),
             restricted.clone(),
             drafts,
-        );
-        let lotteries = lottery::LotteryApi::new(backend.clone());
-        let codes = code::CodeApi::new(backend.clone(), restricted.clone());
+        ));
+        let lotteries = Arc::new(lottery::LotteryApi::new(backend.clone()));
+        let codes = Arc::new(code::CodeApi::new(backend.clone(), restricted.clone()));
+        http.add_ledger(&ledger);
+        http.add_lotteries(&lotteries);
+        http.add_codes(&codes);
         let mut services = ServiceList::default();
+        services.add(
+            LedgerServiceServer::from_arc(ledger).max_decoding_message_size(self.max_submission()),
+        );
         services
-            .add(LedgerServiceServer::new(ledger).max_decoding_message_size(self.max_submission()));
-        services.add(LotteryServiceServer::new(lotteries).max_decoding_message_size(MAX_REQUEST));
-        services.add(CodeStatusServiceServer::new(codes).max_decoding_message_size(MAX_REQUEST));
+            .add(LotteryServiceServer::from_arc(lotteries).max_decoding_message_size(MAX_REQUEST));
+        services
+            .add(CodeStatusServiceServer::from_arc(codes).max_decoding_message_size(MAX_REQUEST));
         if let Some(member) = &self.member {
             let inbox = InboxServiceServer::new(inbox::InboxApi(member.inbox.clone()));
             let largest = MAX_MESSAGE_BYTES + MAX_REQUEST;
             services.add(inbox.max_decoding_message_size(largest));
-            let kv = KvServiceServer::new(services::kv::KvApi {
+            let kv = Arc::new(services::kv::KvApi {
                 backend: backend.clone(),
                 restricted: restricted.clone(),
                 audit_log: self.audit_log.clone(),
                 chain_id: chain.id,
                 member: self.config.member()?.raft_id,
             });
-            services.add(kv.max_decoding_message_size(MAX_REQUEST));
+            http.add_registers(&kv);
+            services.add(KvServiceServer::from_arc(kv).max_decoding_message_size(MAX_REQUEST));
             let (backend, index) = (backend.clone(), member.index.clone());
-            let index = IndexServiceServer::new(services::index::IndexApi {
+            let index = Arc::new(services::index::IndexApi {
                 backend,
                 index,
                 restricted,
             });
-            services.add(index.max_decoding_message_size(MAX_REQUEST));
+            http.add_index(&index);
+            services
+                .add(IndexServiceServer::from_arc(index).max_decoding_message_size(MAX_REQUEST));
         }
         if callers.see_restricted() && self.member.is_some() {
             let audit = AuditServiceServer::new(audit::AuditApi {

@@ -75,7 +75,9 @@ fn reads_of_current_state() -> Vec<HttpRead> {
         get(format!("lotteries/{id}/applicants/0")),
         get(format!("lotteries/{id}/results")),
     ];
-    let described = cairn_proto::http::OPENAPI.matches("Cairn-Max-Age").count();
+    let described = include_str!("../../../proto/openapi.json")
+        .matches("Cairn-Max-Age")
+        .count();
     assert_eq!(reads.len(), described, "OpenAPI lists the header elsewhere");
     reads
 }

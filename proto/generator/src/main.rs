@@ -3,7 +3,7 @@
 //! are served over HTTP, with their description.
 //!
 //! ```sh
-//! cargo run -p cairn-proto-generator    # after each change of a .proto file
+//! tools/generate    # runs this program; do that after each change of a .proto file
 //! ```
 //!
 //! The generated files are in the repository: the compilers of Protocol Buffers would be a tenth of the first build.
@@ -93,8 +93,14 @@ fn generate(top: &Path) -> Result<(), Box<dyn Error>> {
     write(top.join(python_fields::PATH), fields)?;
     let routes = http::routes(&descriptors)?;
     write(out.join("routes.rs"), http::table(&routes)?)?;
-    let description = openapi::description(&descriptors, &pins, &routes)?;
-    write(out.join("openapi.json"), description)?;
+    let facts = fs::read_to_string(proto.join("..").join(openapi_facts::PATH))?;
+    let description = openapi::description(
+        &descriptors,
+        &pins,
+        &routes,
+        &openapi_facts::Facts::parse(&facts)?,
+    )?;
+    write(top.join(openapi::PATH), description)?;
     let examples = fs::read_to_string(proto.join("generator/examples.toml"))?;
     write(
         top.join(reference::API),
@@ -272,18 +278,21 @@ mod tests {
             .map(|entry| entry.expect("a file").file_name())
             .map(|name| format!("{GENERATED}/{}", name.display()))
             .collect();
-        assert_eq!(names.len(), 6, "{names:?}");
+        assert_eq!(names.len(), 5, "{names:?}");
         names.extend([terms::RUST, terms::TYPESCRIPT, page_fields::PATH].map(str::to_owned));
         names.extend(
-            [python_fields::PATH, reference::API, reference::REJECTIONS].map(str::to_owned),
+            [
+                python_fields::PATH,
+                openapi::PATH,
+                reference::API,
+                reference::REJECTIONS,
+            ]
+            .map(str::to_owned),
         );
         for name in &names {
             let kept = fs::read(proto().join("..").join(name)).expect(name);
             let new = fs::read(fresh.path().join(name)).expect(name);
-            assert!(
-                kept == new,
-                "{name} is out of date: run cargo run -p cairn-proto-generator"
-            );
+            assert!(kept == new, "{name} is out of date: run tools/generate");
         }
     }
 }

@@ -11,11 +11,13 @@ use prost_types::{DescriptorProto, EnumDescriptorProto, FieldDescriptorProto, Fi
 use serde_json::{Value, json};
 
 use crate::http::Route;
-use crate::openapi_facts::{added_properties, added_schemas};
+use crate::openapi_facts::Facts;
 use crate::openapi_requests::{body_example, max_age_header, with_example, with_limits};
 use crate::pins::Pins;
 use crate::{Docs, ENUMS, FIELDS, MESSAGES, VALUES, constant};
 
+/// The description, from the top of the repository.
+pub const PATH: &str = "proto/openapi.json";
 /// Messages that JSON has as the text of a proof file.
 const PROOFS: [&str; 5] = [
     "Receipt",
@@ -30,6 +32,7 @@ pub fn description(
     set: &FileDescriptorSet,
     pins: &Pins,
     routes: &[Route],
+    facts: &Facts,
 ) -> Result<String, Box<dyn Error>> {
     let known = Known::of(set, pins);
     let mut paths: BTreeMap<String, serde_json::Map<String, Value>> = BTreeMap::new();
@@ -47,7 +50,7 @@ pub fn description(
                             in the responses, as docs/develop/clients.md describes.",
         },
         "paths": paths,
-        "components": { "schemas": known.schemas(routes) },
+        "components": { "schemas": known.schemas(routes, facts)? },
     });
     Ok(serde_json::to_string_pretty(&description)? + "\n")
 }
@@ -222,8 +225,18 @@ impl<'a> Known<'a> {
         }
     }
 
-    fn schemas(&self, routes: &[Route]) -> serde_json::Map<String, Value> {
-        let mut schemas = added_schemas();
+    fn schemas(
+        &self,
+        routes: &[Route],
+        facts: &Facts,
+    ) -> Result<serde_json::Map<String, Value>, Box<dyn Error>> {
+        let mut schemas = facts.schemas();
+        if let Some(name) = schemas
+            .keys()
+            .find(|name| self.messages.contains_key(name.as_str()))
+        {
+            return Err(format!("{name} is the name of both a message and a result").into());
+        }
         schemas.insert("Error".to_owned(), json!({
             "type": "object",
             "required": ["code", "reason", "message"],
@@ -247,7 +260,7 @@ impl<'a> Known<'a> {
                 continue;
             }
             let is_request = routes.iter().any(|route| route.request == name);
-            let mut properties = added_properties(name);
+            let mut properties = facts.properties(name);
             for (field, doc) in message.field.iter().zip(docs) {
                 let mut kind = match is_request {
                     true => self.given(field, doc),
@@ -275,7 +288,11 @@ impl<'a> Known<'a> {
                     }
                 }
                 kind["description"] = doc.as_str().into();
-                properties.insert(field.name().to_owned(), kind);
+                if properties.insert(field.name().to_owned(), kind).is_some() {
+                    return Err(
+                        format!("{name} has both a field and a fact {}", field.name()).into(),
+                    );
+                }
             }
             let mut schema =
                 json!({ "type": "object", "description": doc, "properties": properties });
@@ -289,7 +306,7 @@ impl<'a> Known<'a> {
             }
             schemas.insert(name.to_owned(), schema);
         }
-        schemas
+        Ok(schemas)
     }
 }
 

@@ -1,5 +1,6 @@
 //! Shows a certificate: what was certified, by whom, as of when, and what it does not prove.
 
+use cairn_client::json::certificate::CertificateFacts;
 use cairn_client::json::proof;
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_proto::v1;
@@ -78,7 +79,7 @@ impl Certificate {
             detect_only: checkpoint.detect_only(),
             members_detect_only: checkpoint.members_detect_only(),
             cosigners: cosigners(checkpoint),
-            json: proof::certificate(checkpoint),
+            json: serde_json::json!(CertificateFacts::of(checkpoint)),
         }
     }
 

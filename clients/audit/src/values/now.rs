@@ -50,7 +50,7 @@ impl WriteNow {
 
     /// The facts for programs, after `Values::explain_missing`.
     pub fn facts(&self) -> Value {
-        let mut facts = json::write(&self.write);
+        let mut facts = json!(json::WriteFacts::of(&self.write));
         facts["standing"] = self.standing_key().into();
         facts["latest_version"] = match self.standing {
             Some(ValueStatus::Replaced(version)) => version.into(),
@@ -150,7 +150,12 @@ impl ValuesNow {
             [only] => only.standing,
             _ => None,
         };
-        let mut facts = json::of_entry(status, entry.envelope, &entry.body, &[]);
+        let mut facts = json!(json::RegisterFacts::of(
+            status,
+            entry.envelope,
+            &entry.body,
+            &[]
+        ));
         facts[json::WRITES_KEY] = self.writes.iter().map(WriteNow::facts).collect();
         let key = match entry.envelope.kind() {
             EntryKind::NamedValue => json::KEY,

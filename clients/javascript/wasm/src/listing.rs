@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
+use cairn_json::kv::{ListedValue, ListingSummary};
 use cairn_ledger::apps::kv::recorded;
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::engine::index::names;
@@ -127,15 +128,15 @@ impl NextListing {
 
     /// The listing without its values, as JSON.
     pub fn summary(&self) -> String {
-        cairn_json::kv::listing_summary(&self.listing).to_string()
+        cairn_json::write::text(&ListingSummary::of(&self.listing))
     }
 
     /// Removes the first `count` values, and returns them as JSON. All at once would need much more memory.
     #[wasm_bindgen(js_name = takeValues)]
     pub fn take_values(&mut self, count: usize) -> String {
         let values = std::iter::from_fn(|| self.listing.values.pop_first()).take(count);
-        let values = values.map(|(name, latest)| cairn_json::kv::listed(&name, &latest));
-        Value::from_iter(values).to_string()
+        let values = values.map(|(name, latest)| ListedValue::of(name, &latest));
+        cairn_json::write::text(&Vec::from_iter(values))
     }
 }
 

@@ -90,7 +90,7 @@ impl PageReader {
         match self.0.show(&page.entries, &page.verified, true) {
             Ok(entries) => {
                 self.0.next_page();
-                format!("{{\"entries\":{}}}", Value::Array(entries))
+                format!("{{\"entries\":{}}}", cairn_json::write::text(&entries))
             }
             Err(keys) => {
                 let keys = keys

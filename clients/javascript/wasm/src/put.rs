@@ -341,22 +341,10 @@ fn report_json(writes: &[Write], report: &Report) -> String {
         return json!({ "error": error }).to_string();
     }
     let drafts = Value::from_iter(report.drafts.iter().map(draft));
-    // One value after the other, because a tree of all would need ten times the memory.
+    // As text, because a `Value` of all would need ten times the memory.
     let written = report.rows.iter().filter_map(|row| row.written.as_ref());
-    let written = Vec::from_iter(written.map(|written| written_json(written).to_string()));
-    format!(r#"{{"drafts":{drafts},"written":[{}]}}"#, written.join(","))
-}
-
-fn written_json(written: &Written) -> Value {
-    json!({
-        "version": written.version,
-        "entry_id": written.entry_id.to_string(),
-        "leaf_index": written.leaf_index,
-        "position": written.position,
-        "is_new": written.is_new,
-        "is_replaced": written.is_replaced,
-        "is_erased": written.is_erased,
-    })
+    let written = cairn_json::write::text(&Vec::from_iter(written));
+    format!(r#"{{"drafts":{drafts},"written":{written}}}"#)
 }
 
 /// Without an `error`, the cause is the first request that failed.

@@ -54,7 +54,7 @@ impl Watcher {
     /// What to do next, as a JSON object with at most one key. Without a key, a round has to begin.
     pub fn step(&mut self) -> Result<String, JsError> {
         let step = match self.follower.step().map_err(error)? {
-            Step::Change(change) => json!({ "change": cairn_json::kv::change(&change) }),
+            Step::Change(change) => json!({ "change": cairn_json::kv::Change::of(&change) }),
             Step::Checkpoint => json!({}),
             Step::Search(requests) => {
                 self.searches = requests;

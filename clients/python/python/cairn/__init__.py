@@ -7,11 +7,12 @@ verifies proof files offline. docs/develop/clients.md has a guide with examples.
 from pkgutil import extend_path
 
 from ._cairn import Key
+from ._objects import Change, ChangedVersion, Version, Written
 from .errors import CairnError, InvalidProof, NotFound, Refused, Unknown, Usage
 from .ledger import Entry, Ledger, Status, connect
 from .passes import Gate, Pass, Verdict, make_pass
-from .proof import Listing, NamedValue, Proof, Version, hash_document, verify
-from .register import Change, ChangedVersion, Write, Written
+from .proof import Listing, NamedValue, Proof, hash_document, verify
+from .register import Write
 from .watch import Watch
 
 # Code that protoc generates from the .proto files is the package cairn.v1, in another directory.

@@ -9,45 +9,36 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Literal
 
-from . import _cairn
+from . import _cairn, _objects
 from ._cairn import Closer, Key, PageReader, Session
 from ._given import File, content_of, json_of, not_negative, value_of
+from ._objects import Change, Written
 from .errors import Usage
 from .proof import Listing, NamedValue, Proof, listing_of
-from .register import Change, Write, Written, change_of
+from .register import Write, change_of, written_of
 from .watch import Watch
 
 if TYPE_CHECKING:
     from typing_extensions import Self
+
+    from ._facts import LoggedEntry, ProvenApplicantFacts, ProvenEntryFacts, ProvenMapFacts
 
 #: How many entries are read at once.
 PAGE = 500
 
 
 @dataclass(frozen=True)
-class Status:
-    """The status of an entry. The library has verified the state "certified"."""
+class Status(_objects.Status):
+    """The status of an entry. Two statuses are equal whichever call has recorded the entry."""
 
-    entry_id: str
-    #: A certified entry is recorded permanently. "unknown" means that the node knows nothing about the entry.
-    state: Literal["unknown", "pending", "committed", "certified", "rejected"]
-    #: The entry's index in the log, from 0. Meaningful only if the entry is committed or certified.
-    leaf_index: int
-    #: The height of the entry's block.
-    height: int
-    #: Why the entry was rejected, such as "EVIDENCE_EXISTS", or "".
-    reason: str
-    detail: str
-    #: Whether this call of `record` or `submit` recorded the entry. False if an earlier call recorded it.
     is_new: bool = field(default=False, compare=False)
 
 
 def _status(text: str) -> Status:
-    # The JSON of a rejected entry has no leaf index.
-    return Status(**{"leaf_index": 0, **json.loads(text)})
+    return Status(**json.loads(text))
 
 
-def _proof(proven: tuple[bytes, str]) -> Proof:
+def _proof(proven: tuple[bytes, str]) -> Proof[Any]:
     file, facts = proven
     return Proof(file, json.loads(facts))
 
@@ -270,7 +261,7 @@ class Ledger:
         """Returns the status of an entry. The state "certified" is verified, and `receipt` returns the proof."""
         return _status(self._session.status(entry_id))
 
-    def receipt(self, entry: str | int) -> Proof:
+    def receipt(self, entry: str | int) -> Proof[ProvenEntryFacts]:
         """Returns the proof that an entry is recorded. `entry` is an entry id or a leaf index."""
         return _proof(self._session.prove_entry(str(entry)))
 
@@ -315,8 +306,8 @@ class Ledger:
             raise Usage("public must be True or False")
         values = _values([Write(name, value, if_version)], public)
         request = _Put(values, "single", idempotency_key, allow_confusable, allow_unerasable, allow_guessable)
-        (written,) = self._session.put(request, key)
-        return Written(*written)
+        (written,) = written_of(self._session.put(request, key))
+        return written
 
     def put_many(
         self,
@@ -345,8 +336,7 @@ class Ledger:
             raise Usage("if_versions has a name that is not among the values")
         puts = [(name, value_of(name, value), public, expected.get(name)) for name, value in values.items()]
         request = _Put(puts, "list", idempotency_key, allow_confusable, allow_unerasable, allow_guessable)
-        results = self._session.put(request, key)
-        return {name: Written(*written) for name, written in zip(values, results)}
+        return dict(zip(values, written_of(self._session.put(request, key))))
 
     def transaction(
         self,
@@ -369,8 +359,8 @@ class Ledger:
         """
         values = _values(writes, public)
         request = _Put(values, "transaction", idempotency_key, allow_confusable, allow_unerasable, allow_guessable)
-        results = self._session.put(request, key)
-        return {write.name: Written(*written) for write, written in zip(writes, results)}
+        results = written_of(self._session.put(request, key))
+        return {write.name: written for write, written in zip(writes, results)}
 
     def draft_transaction(
         self,
@@ -464,26 +454,26 @@ class Ledger:
         proof = _proof(self._session.prove_name(author, name, is_history, own_key, allow_revoked))
         return NamedValue(proof.file, proof.facts)
 
-    def code(self, code: str) -> Proof:
+    def code(self, code: str) -> Proof[ProvenMapFacts]:
         """Returns the proof of a health code's `effective_status`.
 
         The proof's `value` is the stored record, or None if the code was never issued.
         """
         return self.value("code", _id("a health code", code))
 
-    def lottery(self, lottery_id: str) -> Proof:
+    def lottery(self, lottery_id: str) -> Proof[ProvenMapFacts]:
         """Returns the proof of a lottery's state, or the proof that there is no such lottery."""
         return self.value("lottery", _id("the lottery's id", lottery_id))
 
-    def document(self, document_hash: str) -> Proof:
+    def document(self, document_hash: str) -> Proof[ProvenMapFacts]:
         """Returns the proof that a document is recorded, or that it is not. `hash_document` computes the hash."""
         return self.value("evidence", _id("the document's hash", document_hash))
 
-    def applicant(self, lottery_id: str, serial: int) -> Proof:
+    def applicant(self, lottery_id: str, serial: int) -> Proof[ProvenApplicantFacts]:
         """Returns the proof of the result of one row in a lottery. Serials start at 0."""
         return _proof(self._session.prove_applicant(lottery_id, not_negative("the serial", serial)))
 
-    def value(self, namespace: str, key: str | bytes) -> Proof:
+    def value(self, namespace: str, key: str | bytes) -> Proof[ProvenMapFacts]:
         """Returns the proof of a value in the ledger's map, or the proof that the key has no value.
 
         Pass the key as bytes or as hex digits. docs/spec/formats.md lists the namespaces and the keys of each.
@@ -508,7 +498,7 @@ class Ledger:
         """Returns the number of recorded entries. To follow only new entries, pass this number as `start_leaf`."""
         return self._session.size()
 
-    def entries(self, start_leaf: int = 0, *, bodies: bool = True) -> Iterator[dict[str, Any]]:
+    def entries(self, start_leaf: int = 0, *, bodies: bool = True) -> Iterator[LoggedEntry]:
         """Yields verified entries, from `start_leaf` to the newest entry.
 
         Each entry is a dictionary with the keys of a receipt, plus the `height` and `timestamp_ms` of the entry's block.
@@ -521,7 +511,7 @@ class Ledger:
         """
         return self._entries(PageReader(self._closer), start_leaf, bodies)
 
-    def _entries(self, reader: PageReader, start_leaf: int, bodies: bool) -> Iterator[dict[str, Any]]:
+    def _entries(self, reader: PageReader, start_leaf: int, bodies: bool) -> Iterator[LoggedEntry]:
         start_leaf = not_negative("the leaf", start_leaf)
         while True:
             page, next_leaf = self._session.entries(reader, start_leaf, PAGE, bodies)
@@ -530,7 +520,7 @@ class Ledger:
                 return
             start_leaf = next_leaf
 
-    def follow(self, start_leaf: int = 0, *, bodies: bool = True, pause: float = 1.0) -> Watch[dict[str, Any]]:
+    def follow(self, start_leaf: int = 0, *, bodies: bool = True, pause: float = 1.0) -> Watch[LoggedEntry]:
         """Like `entries`, but then waits for new entries until it is closed, polling every `pause` seconds.
 
         To resume later, store the `leaf_index` of the last entry, and start at the next leaf.
@@ -539,7 +529,7 @@ class Ledger:
         self._closer.sleep(0)
         closer = self._closer.child()
 
-        def start(next_leaf: int) -> Iterator[tuple[dict[str, Any], int]]:
+        def start(next_leaf: int) -> Iterator[tuple[LoggedEntry, int]]:
             reader = PageReader(closer)
             while True:
                 for entry in self._entries(reader, next_leaf, bodies):

@@ -5,12 +5,15 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from . import _cairn
 from ._given import File, content_of, json_of, time_ms
 from .errors import Usage
 from .proof import Proof
+
+if TYPE_CHECKING:
+    from ._facts import CreatedPass, GateVerdict
 
 
 @dataclass(frozen=True)
@@ -19,10 +22,10 @@ class Pass:
 
     text: str
     #: What the pass shows, with the same keys as `cairn pass show -o json`.
-    facts: dict[str, Any]
+    facts: CreatedPass
 
 
-def make_pass(proof: Proof, *, salt: str | None = None, paper: bool = False) -> Pass:
+def make_pass(proof: Proof[Any], *, salt: str | None = None, paper: bool = False) -> Pass:
     """Creates a pass from the proof of a health code, as returned by `Ledger.code` or `verify`. Works offline.
 
     `salt` is the salt that the holder received with the health code. With the salt, a gate can match the pass to an ID
@@ -43,7 +46,7 @@ class Verdict:
     reason: str
     message: str
     #: The keys of `cairn pass verify -o json`. If the proof is valid, they include `code` and `effective_status`.
-    facts: dict[str, Any]
+    facts: GateVerdict
 
     def __bool__(self) -> bool:
         return self.accepted

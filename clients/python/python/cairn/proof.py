@@ -4,19 +4,25 @@ from __future__ import annotations
 
 import json
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, fields
-from typing import Any, Literal
+from typing import TYPE_CHECKING, Any, Generic, Literal, TypeVar
 
 from . import _cairn
 from ._given import File, content_of, time_ms
+from ._objects import ListingSummary, Version
 from .errors import NotFound, Refused, Usage
 
+if TYPE_CHECKING:
+    from ._facts import ProvenNameFacts  # noqa: F401 (a base class below uses it)
 
-class Proof:
+Facts = TypeVar("Facts", bound=Mapping[str, Any])
+
+
+class Proof(Generic[Facts]):
     """A verified proof, and the proof file that contains it."""
 
-    def __init__(self, file: bytes, facts: dict[str, Any]) -> None:
+    def __init__(self, file: bytes, facts: Facts) -> None:
         #: The content of the proof file, which anybody can verify offline.
         self.file = file
         #: The facts that the proof establishes. docs/reference/clients.md lists the keys.
@@ -61,32 +67,7 @@ class Proof:
         return f"<cairn.Proof of kind {self.facts['kind']}>"
 
 
-@dataclass(frozen=True)
-class Version:
-    """One proven version of a name."""
-
-    #: The version number, starting at 1.
-    version: int
-    #: "withheld" means that the value is restricted, and that the node did not return it.
-    state: Literal["present", "withheld", "erased"]
-    #: None unless the state is "present".
-    value: bytes | None
-    #: The value, if it is UTF-8.
-    text: str | None
-    is_public: bool
-    #: The hash of the name, the version and the value.
-    commitment: str
-    entry_id: str
-    leaf_index: int
-    #: The timestamp of the entry's block, in milliseconds since 1970.
-    timestamp_ms: int
-    #: The position of the write in the transaction, from 0. None if the entry is a "named-value".
-    position: int | None = None
-    #: The key with which the author's approver co-signed the version. None if the author has no approver.
-    approved_by: str | None = None
-
-
-class NamedValue(Proof):
+class NamedValue(Proof["ProvenNameFacts"]):
     """The proof of the latest version of a name, or the proof that the name has no value.
 
     Iterating over the object yields the versions in the proof, oldest first.
@@ -95,33 +76,28 @@ class NamedValue(Proof):
     @property
     def version(self) -> int:
         """The number of the latest version, or 0 if the name has no value."""
-        version: int = self.facts["version"]
-        return version
+        return self.facts["version"]
 
     @property
     def state(self) -> Literal["present", "withheld", "erased", "absent", "no-author"]:
         """The state of the latest value. The proof contains the value only if the state is "present"."""
-        state: Literal["present", "withheld", "erased", "absent", "no-author"] = self.facts["state"]
-        return state
+        return self.facts["state"]
 
     @property
     def author_revoked(self) -> bool:
         """Whether the author's key is revoked. If the key was stolen, the thief may have written the value."""
-        revoked: bool = self.facts["author_revoked"]
-        return revoked
+        return self.facts["author_revoked"]
 
     @property
     def approver(self) -> str | None:
         """The id of the approver, who is required to co-sign every version and has done so. None if there is no approver.
         """
-        approver: str | None = self.facts["approver"]
-        return approver
+        return self.facts["approver"]
 
     @property
     def approver_name(self) -> str | None:
         """The approver's name."""
-        name: str | None = self.facts["approver_name"]
-        return name
+        return self.facts["approver_name"]
 
     @property
     def value(self) -> bytes | None:
@@ -134,12 +110,13 @@ class NamedValue(Proof):
         if self.state in ("withheld", "erased"):
             message = f"version {self.version} exists, but its value is {self.state}: read `state` first"
             raise Refused(message, f"VALUE_{self.state.upper()}")
-        return None if self.state == "absent" else bytes.fromhex(self.facts["value"])
+        digits = self.facts["value"]
+        return None if digits is None else bytes.fromhex(digits)
 
     @property
     def text(self) -> str | None:
         """Like `value`, but decoded as UTF-8. Raises `Usage` if the value is not valid UTF-8."""
-        text: str | None = self.facts["text"]
+        text = self.facts["text"]
         if self.value is not None and text is None:
             raise Usage(f"version {self.version} is no text: read `value`")
         return text
@@ -148,48 +125,26 @@ class NamedValue(Proof):
         return map(_version, self.facts["versions"])
 
 
-def _version(facts: dict[str, Any]) -> Version:
+def _version(facts: Mapping[str, Any]) -> Version:
     known = {field.name: facts[field.name] for field in fields(Version)}
-    # The versions of one transaction share its id, which saves memory in a long listing.
-    known["entry_id"] = sys.intern(facts["entry_id"])
+    # The versions of one transaction share these, which saves memory in a long listing.
+    known.update({key: sys.intern(facts[key]) for key in ("entry_id", "signed_by")})
     return Version(**{**known, "value": facts["value"] and bytes.fromhex(facts["value"])})
 
 
 @dataclass(frozen=True)
-class Listing:
+class Listing(ListingSummary):
     """The current values in an author's register. Each value is proven to be the latest version of its name."""
 
-    #: The author's id.
-    author: str
-    author_name: str
-    #: Whether the author's key is revoked.
-    author_revoked: bool
-    prefix: str
     #: The latest versions, by name.
     values: dict[str, Version]
-    #: The number of other names, with any prefix, whose latest versions are restricted and were not returned.
-    withheld: int
-    #: The number of other names, with any prefix, whose latest versions are erased.
-    erased: int
-    #: The evidence that no name is missing: the merged indexes of two institutions, the index of the only institution that
-    #: responded, or the whole log.
-    rests_on: Literal["two-indexes", "one-index", "log"]
-    #: The institutions whose indexes were used.
-    indexes: list[str]
-    #: A human-readable sentence that explains `rests_on`.
-    completeness: str
-    #: The time up to which the listing is known to be the latest state, in milliseconds since 1970.
-    latest_as_of_ms: int
-    #: The id and the name of the approver, who is required to co-sign every value. None if there is no approver.
-    approver: str | None = None
-    approver_name: str | None = None
 
 
 def listing_of(listing: _cairn.Listing) -> Listing:
     """Moves the values out of the native listing."""
-    facts = json.loads(listing.summary())
-    facts["values"] = {value["name"]: _version(value) for value in map(json.loads, iter(listing.take_value, None))}
-    return Listing(**{field.name: facts[field.name] for field in fields(Listing)})
+    summary = json.loads(listing.summary())
+    values = {value["name"]: _version(value) for value in map(json.loads, iter(listing.take_value, None))}
+    return Listing(**summary, values=values)
 
 
 def verify(
@@ -200,7 +155,7 @@ def verify(
     identity: str = "",
     holder_key: str = "",
     now_ms: float | None = None,
-) -> Proof:
+) -> Proof[Any]:
     """Verifies a proof file offline. `file` is the content or the path of the file.
 
     For the proof of a name in a register, the result is a `NamedValue`.
@@ -218,7 +173,7 @@ def verify(
     opening = None if salt is None else (salt, identity, holder_key)
     requested_ms = None if now_ms is None else time_ms(now_ms)
     facts = json.loads(_cairn.verify(content, chain_id, opening, requested_ms, time_ms(None)))
-    return (NamedValue if facts["kind"] == "kv" else Proof)(content, facts)
+    return NamedValue(content, facts) if facts["kind"] == "kv" else Proof(content, facts)
 
 
 def hash_document(document: bytes | File) -> str:

@@ -13,7 +13,8 @@ mod put;
 mod refusals;
 mod watch;
 
-use cairn_json::proof;
+use cairn_json::kv::NameFacts;
+use cairn_json::proof::Facts;
 use cairn_ledger::apps::kv::check_name;
 use cairn_ledger::apps::kv::prove::next_version;
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
@@ -57,7 +58,7 @@ pub struct Proven {
 impl Proven {
     /// What the proof establishes, in the format of `cairn_json::proof::verify_at`.
     pub fn facts(&self, session: &Session) -> Value {
-        proof::on_ledger(&session.chain, proof::name(&self.name))
+        Facts::Name(NameFacts::of(&self.name)).on_ledger(&session.chain)
     }
 }
 

@@ -241,9 +241,8 @@ fn version_with_value<'a>(
     mut states: impl Iterator<Item = &'a v1::KvState>,
 ) -> Option<Written> {
     let state = states.find(|state| state.version == decision.version)?;
-    Some(Written {
-        is_replaced: decision.outcome == Outcome::Superseded,
-        is_erased: decision.outcome == Outcome::Erased,
-        ..Written::found(state)
-    })
+    let mut written = Written::found(state);
+    written.is_replaced = decision.outcome == Outcome::Superseded;
+    written.is_erased = decision.outcome == Outcome::Erased;
+    Some(written)
 }

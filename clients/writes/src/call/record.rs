@@ -195,15 +195,13 @@ impl PutCall<'_> {
         for (position, (index, submitted)) in (0..).zip(&packed.values) {
             let row = &mut self.rows[*index];
             row.decision = submitted.clone();
-            row.written = Some(Written {
-                version: submitted.version,
-                entry_id: packed.id,
+            let position = is_transaction.then_some(position);
+            row.written = Some(Written::new(
+                submitted.version,
+                packed.id,
                 leaf_index,
-                position: is_transaction.then_some(position),
-                is_new: true,
-                is_replaced: false,
-                is_erased: false,
-            });
+                position,
+            ));
         }
     }
 }

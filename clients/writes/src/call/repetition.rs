@@ -271,6 +271,9 @@ impl PutCall<'_> {
     fn repeated(&self, index: usize, version: &Version) -> Row {
         let before = &self.rows[index];
         let number = version.state.version;
+        let mut written = Written::found(&version.state);
+        written.is_replaced = before.latest_version > number;
+        written.is_erased = matches!(version.content, Content::Erased(_));
         Row {
             decision: Decision {
                 outcome: Outcome::Repeated,
@@ -278,11 +281,7 @@ impl PutCall<'_> {
                 is_final: true,
                 remark: None,
             },
-            written: Some(Written {
-                is_replaced: before.latest_version > number,
-                is_erased: matches!(version.content, Content::Erased(_)),
-                ..Written::found(&version.state)
-            }),
+            written: Some(written),
             is_uncompared: false,
             ..before.clone()
         }

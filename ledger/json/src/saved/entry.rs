@@ -2,18 +2,17 @@
 
 use std::collections::BTreeSet;
 
-use cairn_ledger::apps::kv::recorded::is_register_write;
 use cairn_ledger::data::log::{TreeId, entry_leaf_hash, read_path};
 use cairn_ledger::data::transaction;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify::facts::ValueStatus;
 use cairn_proto::v1;
 use prost::Message as _;
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
 use super::claims;
 use super::error::{SavedError, agree};
-use crate::kv;
+use crate::kv::RegisterFacts;
 
 /// The receipt that a path and its entry make. The response has the node's newest checkpoint. If the path was requested
 /// for an earlier size, it leads to the `other` checkpoint.
@@ -111,13 +110,7 @@ pub(super) fn add(
     ];
     let stated = stated.into_iter().filter(|(_, is_stated)| *is_stated);
     unproven.extend(stated.map(|(name, _)| name.to_owned()));
-    let proven = is_register_write(envelope.kind()).then(|| {
-        kv::of_entry(
-            Some(ValueStatus::MayBeReplaced),
-            &envelope,
-            &signed.body,
-            &signed.values,
-        )
-    });
-    claims::compare("entry.", facts, &proven.unwrap_or_default(), unproven)
+    let status = Some(ValueStatus::MayBeReplaced);
+    let proven = RegisterFacts::of(status, &envelope, &signed.body, &signed.values);
+    claims::compare("entry.", facts, &json!(proven), unproven)
 }

@@ -43,7 +43,7 @@ const MISSING_CALLS: [(&str, &str); 17] = [
     ),
     (
         "/equivocations",
-        "cairn audit evidence, which writes equivocations to a file that can be verified",
+        "an audit of evidence, which writes equivocations to a file that can be verified",
     ),
     ("/records", "GetMapProof for each value"),
     ("/pairs", "GetMapProof for each value"),

@@ -5,6 +5,8 @@ use std::path::PathBuf;
 use cairn_client::cause::Cause;
 use cairn_client::evidence::{self, document_hash};
 use cairn_client::ids::{EntryKey, parse_hash};
+use cairn_client::json::map::MapFacts;
+use cairn_client::json::proof::Facts;
 use cairn_client::session::{self, Session};
 use cairn_client::{authors, json, key_file, proofs, system};
 use cairn_ledger::apps::evidence::NAMESPACE;
@@ -214,9 +216,9 @@ fn found_json(chain: &Chain, hash: &Hash, found: &evidence::Found) -> Value {
         value: record.map(|record| canonical::encode(&record.state)),
         checkpoint: found.checkpoint.clone(),
     };
-    let mut facts = json::proof::map_value_at(chain, &value, system::now_ms());
+    let mut facts = Facts::Map(MapFacts::of(chain, &value, system::now_ms())).on_ledger(chain);
     facts["recorded_by_ms"] = record.map(|record| record.certified_by_ms).into();
-    json::proof::on_ledger(chain, facts)
+    facts
 }
 
 fn found_table(

@@ -78,7 +78,7 @@ pub(super) struct Received {
 pub(crate) fn body_json(kind: EntryKind, body: &[u8]) -> Option<String> {
     let schema = (kinds::of(kind).filter(|_| !body.is_empty())?.body)();
     canonical::check_as(schema, body).ok()?;
-    let value = cairn_json::write::limited(schema, body, MAX_JSON_VALUES, &|_, _| None);
+    let value = cairn_json::write::limited(schema, body, MAX_JSON_VALUES);
     let mut value = value.ok()?;
     if kind == EntryKind::NamedValue {
         let put: v1::NamedValue = canonical::decode(body).ok()?;

@@ -1,25 +1,24 @@
-//! Converts a request into the gRPC call that `cairn_proto::http` names for its address.
+//! Converts a request into the message of the method that `cairn_proto::http` lists for its address.
 
-use std::sync::OnceLock;
-
-use bytes::{BufMut as _, Bytes, BytesMut};
+use bytes::Bytes;
 use cairn_json::read;
 use cairn_ledger::entry;
-use cairn_proto::http::{OPENAPI, ROUTES, Route};
+use cairn_proto::http::{ROUTES, Route};
 use cairn_proto::schema::{Described as _, Field, Kind, Schema};
 use cairn_proto::v1;
-use http_body_util::Full;
 use percent_encoding::percent_decode_str;
 use serde_json::{Map, Value};
 use tonic::body::Body;
-use tonic::codegen::http::header::CONTENT_TYPE;
-use tonic::codegen::http::{HeaderValue, Method, Request, Response, StatusCode};
+use tonic::codegen::http::{HeaderMap, Method, Request, Response, StatusCode};
+use tonic::metadata::MetadataMap;
 use tonic::{Code, Status};
 
 use super::accept;
+use super::content::Content;
 use super::response::{DESCRIPTION, error_response, response, unknown};
 use crate::api::errors::{Failure, invalid, is_too_large, reason, too_large};
 use crate::api::freshness::MAX_AGE_HEADER;
+use crate::api::limits::MAX_REQUEST;
 use crate::api::limits::request_budget::read_body;
 
 /// The common prefix of all paths.
@@ -28,8 +27,8 @@ const ROOT: &str = "/api/";
 const DRAFT: &[u8] = b"-----BEGIN CAIRN DRAFT-----";
 /// The longest body of JSON. Its values take up to a hundred times as much memory as their text.
 const MAX_JSON: usize = 256 << 10;
-/// The length of gRPC's message prefix: a compression flag and the length.
-pub(super) const FRAME_HEAD: usize = 5;
+/// `tools/generate` writes this file.
+const OPENAPI: &str = include_str!("../../../../../proto/openapi.json");
 
 /// Whether this is a call over HTTP with JSON.
 pub fn is_call<B>(request: &Request<B>) -> bool {
@@ -43,10 +42,8 @@ pub struct RoutedRequest {
     fields: Map<String, Value>,
     /// Whether a proof is wanted as a file, and not within JSON.
     pub(super) wants_file: bool,
-    timeout: Option<HeaderValue>,
-    max_age: Option<HeaderValue>,
-    /// The message of the call, once the body has been read.
-    message: OnceLock<Bytes>,
+    /// The headers that handlers read.
+    metadata: HeaderMap,
 }
 
 impl RoutedRequest {
@@ -79,13 +76,17 @@ impl RoutedRequest {
         let mut fields = fields.map_err(|status| error_response(&status))?;
         add_query(route.request, query, &mut fields).map_err(|status| error_response(&status))?;
         let headers = request.headers();
+        let mut metadata = HeaderMap::new();
+        for name in ["grpc-timeout", MAX_AGE_HEADER] {
+            if let Some(value) = headers.get(name) {
+                metadata.insert(name, value.clone());
+            }
+        }
         Ok(RoutedRequest {
             route,
             fields,
             wants_file: accept::prefers_text(headers),
-            timeout: headers.get("grpc-timeout").cloned(),
-            max_age: headers.get(MAX_AGE_HEADER).cloned(),
-            message: OnceLock::new(),
+            metadata,
         })
     }
 
@@ -94,17 +95,36 @@ impl RoutedRequest {
         self.route.method
     }
 
-    /// The message of the call; empty before [`RoutedRequest::request`].
-    pub(super) fn message(&self) -> &[u8] {
-        self.message.get().map_or(&[], |message| message)
+    /// Whether the request has a body. That of a GET request is ignored.
+    pub fn has_body(&self) -> bool {
+        self.route.verb == "POST"
     }
 
-    /// The gRPC call, with the fields of the address and of `body`. An entry has at most `largest_entry`
+    /// The response with this outcome.
+    pub fn response(&self, outcome: Result<Content, Status>) -> Response<Bytes> {
+        match outcome {
+            Ok(Content::Json(text)) => response(StatusCode::OK, "application/json", text.into()),
+            Ok(Content::ProofFile(text)) => response(StatusCode::OK, "text/plain", text.into()),
+            Err(status) => {
+                let mut response = error_response(&status);
+                // 413 is about the content of a request.
+                if response.status() == StatusCode::PAYLOAD_TOO_LARGE && !self.has_body() {
+                    *response.status_mut() = StatusCode::BAD_REQUEST;
+                }
+                response
+            }
+        }
+    }
+
+    /// The request for the handler, with the fields of the address and of `body`. An entry has at most `largest_entry`
     /// bytes.
-    pub async fn request(&self, body: Body, largest_entry: usize) -> Result<Request<Body>, Status> {
+    pub async fn request(
+        &self,
+        body: Body,
+        largest_entry: usize,
+    ) -> Result<tonic::Request<Bytes>, Status> {
         let mut fields = self.fields.clone();
-        // The body of a GET request is ignored.
-        if self.route.verb == "POST" {
+        if self.has_body() {
             // Base64 and line feeds add a little more than a third.
             let max = largest_entry / 2 * 3 + MAX_JSON;
             let body = match read_body(body, max).await {
@@ -125,24 +145,23 @@ impl RoutedRequest {
         let message = read::message(self.route.request, fields);
         let message = message
             .map_err(|detail| Failure::new(Code::InvalidArgument, reason::FIELD_INVALID, detail))?;
-        let mut framed = BytesMut::with_capacity(FRAME_HEAD + message.len());
-        framed.put_u8(0);
-        framed.put_u32(u32::try_from(message.len()).unwrap_or(u32::MAX));
-        framed.extend_from_slice(&message);
-        let framed = framed.freeze();
-        self.message.get_or_init(|| framed.slice(FRAME_HEAD..));
-        let mut request = Request::new(Body::new(Full::new(framed)));
-        *request.method_mut() = Method::POST;
-        *request.uri_mut() = tonic::codegen::http::Uri::from_static(self.route.method);
-        let headers = request.headers_mut();
-        headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/grpc"));
-        if let Some(timeout) = &self.timeout {
-            headers.insert("grpc-timeout", timeout.clone());
+        // The same limits as over gRPC.
+        let max = if self.route.method.starts_with("/cairn.v1.LedgerService/") {
+            largest_entry + MAX_REQUEST
+        } else {
+            MAX_REQUEST
+        };
+        if message.len() > max {
+            return Err(too_large(format!(
+                "the request's fields have more than {max} bytes"
+            )));
         }
-        if let Some(max_age) = &self.max_age {
-            headers.insert(MAX_AGE_HEADER, max_age.clone());
-        }
-        Ok(request)
+        let metadata = MetadataMap::from_headers(self.metadata.clone());
+        Ok(tonic::Request::from_parts(
+            metadata,
+            Default::default(),
+            message.into(),
+        ))
     }
 }
 
@@ -274,6 +293,7 @@ fn body_fields(body: &Bytes) -> Result<Map<String, Value>, Status> {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
+    use http_body_util::Full;
     use prost::Message as _;
     use serde_json::json;
 

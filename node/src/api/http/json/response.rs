@@ -2,10 +2,7 @@
 
 use bytes::Bytes;
 use cairn_json::write;
-use cairn_proto::schema::Described as _;
 use cairn_proto::submission::attached_status;
-use cairn_proto::v1;
-use prost::Message as _;
 use serde_json::json;
 use tonic::body::Body;
 use tonic::codegen::http::header::{
@@ -52,7 +49,7 @@ pub fn error_response(status: &Status) -> Response<Bytes> {
         error["entry_id"] = entry_id.as_str().into();
     }
     if let Some(entry) = attached_status(status) {
-        error["status"] = write::message(v1::EntryStatus::schema(), &entry.encode_to_vec()).into();
+        error["status"] = write::typed(&entry);
     }
     let mut answer = response(
         http_code(status),

@@ -6,6 +6,8 @@ use std::path::PathBuf;
 
 use cairn_audit::code::states;
 use cairn_client::health_code;
+use cairn_client::json::map::MapFacts;
+use cairn_client::json::proof::Facts;
 use cairn_client::{json, session, system};
 use cairn_ledger::apps::health_codes::code::NAMESPACE;
 use cairn_ledger::hash::Hash;
@@ -46,8 +48,7 @@ pub async fn run(global: &Global, args: Status) -> Result<(), Failure> {
     let facts = CodeFacts::of(&value, now_ms)
         .map_err(|error| Failure::invalid_proof(format!("code {}: {error}", args.code)))?
         .ok_or_else(|| states::never_issued(&args.code, &value.checkpoint))?;
-    let json = json::proof::map_value_at(&session.chain, &value, now_ms);
-    let json = json::proof::on_ledger(&session.chain, json);
+    let json = Facts::Map(MapFacts::of(&session.chain, &value, now_ms)).on_ledger(&session.chain);
     let certificate = Certificate::of(&value.checkpoint);
     output::print(global, &json, |_| table(&args.code, &facts, &certificate));
     Ok(())

@@ -8,6 +8,8 @@ use cairn_audit::values::{Recorded, Values, ValuesNow};
 use cairn_client::authors::{self, AuthorNames};
 use cairn_client::failure::FailureKind;
 use cairn_client::ids::EntryKey;
+use cairn_client::json::entry::EntryFacts;
+use cairn_client::json::proof::Facts;
 use cairn_client::session::{Session, rejected};
 use cairn_client::submit::reject_reason;
 use cairn_client::{entries, json};
@@ -239,7 +241,7 @@ pub async fn get(
     let keys = verified.signers.iter().map(|(key, _)| key.clone());
     let names = AuthorNames::of(&session.chain, &authors::receipts(session, keys).await?)?;
     let mut entry = EntryView::of(&names, &verified, &signed.body);
-    let mut facts = json::proof::entry(&verified, &signed.body);
+    let mut facts = Facts::Entry(EntryFacts::of(&verified, &signed.body)).on_ledger(&session.chain);
     if let Some(values) = &values {
         add_values(&mut facts, &recorded[0], values);
         if envelope.kind() == v1::EntryKind::Transaction {
@@ -256,7 +258,7 @@ pub async fn get(
         timestamp_ms: found.timestamp_ms,
         certificate: Certificate::of(&verified.checkpoint),
     };
-    let json = view.json(json::proof::on_ledger(&session.chain, facts));
+    let json = view.json(facts);
     output::print(global, &json, |_| view.table());
     Ok(())
 }

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use cairn_client::json::kv::{ListedValue, ListingSummary};
 use cairn_client::kv::{self, ListOptions, Listed, Listing, RestsOn};
 use cairn_client::session::{self, Session};
 use cairn_ledger::entry::Signer;
@@ -200,14 +201,15 @@ fn csv(
 }
 
 fn print_json(listing: &Listing, restricted: usize, left_out: &[Unlisted], link: Link<'_>) {
-    let mut summary = cairn_client::json::kv::listing_summary(listing);
+    let mut summary = json!(ListingSummary::of(listing));
+    summary["values"] = json!([]);
     summary["restricted"] = restricted.into();
     summary["left_out"] = left_out
         .iter()
         .map(|value| json!({ "name": value.name, "why": value.why }))
         .collect();
     let values = listing.values.iter().map(|(name, latest)| {
-        let mut value = cairn_client::json::kv::listed(name, latest);
+        let mut value = json!(ListedValue::of(name.clone(), latest));
         if let Some(link) = link {
             value["link"] = link(name).into();
         }

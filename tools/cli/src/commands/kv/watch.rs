@@ -66,7 +66,7 @@ impl Args {
             let is_current = matches!(change.event, Event::Current { .. });
             // Only programs need to be told again that nothing has changed.
             if global.output == Format::Json || !(is_current && was_current) {
-                let facts = cairn_client::json::kv::change(&change);
+                let facts = serde_json::json!(cairn_client::json::kv::Change::of(&change));
                 output::event(global, &facts, |_| text(&change));
             }
             if is_current && self.once {

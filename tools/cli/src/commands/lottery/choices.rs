@@ -99,7 +99,7 @@ impl ChoiceView {
             row: RowView::of(&lottery.state, row.serial),
             result: name(turn),
             unit: row.place.unit.clone(),
-            choice: json::lottery::choice(history),
+            choice: serde_json::json!(json::lottery::ChoiceFacts::of(history)),
             attempt: lottery.state.attempt,
             test_draw: lottery.rules()?.test_draw,
             changes: told::choice(history)

@@ -267,9 +267,11 @@ impl Recomputed {
             compute_seconds: 0.0,
             seconds: 0.0,
             changes: changes(record),
-            not_shown: json::proof::not_shown(&not_shown::of_lottery(facts)),
+            not_shown: serde_json::json!(json::certificate::NotShown::all(&not_shown::of_lottery(
+                facts
+            ))),
             not_proven: facts.caveats.iter().map(ToString::to_string).collect(),
-            facts: json::lottery::facts(facts),
+            facts: serde_json::json!(json::lottery::LotteryFacts::of(facts)),
             fact_lines: assurance::lottery_lines(&record.lottery.id, facts),
             certificate: Certificate::of(&record.lottery.checkpoint),
         }

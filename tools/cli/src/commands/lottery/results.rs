@@ -58,7 +58,7 @@ pub async fn run(global: &Global, args: Results) -> Result<(), Failure> {
         winners: result.winners,
         rows: RowsView::of(&ranking.lottery.state, serials),
         has_prizes: ranking.lottery.state.stage() != LotteryStage::Voided && !rules.test_draw,
-        facts: json::lottery::facts(&facts),
+        facts: serde_json::json!(json::lottery::LotteryFacts::of(&facts)),
         certificate: Certificate::of(&ranking.lottery.checkpoint),
     };
     output::print(global, &view, |view| view.table(&facts));

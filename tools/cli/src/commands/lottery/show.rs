@@ -3,6 +3,8 @@
 use cairn_audit::lottery::beacon::Beacon;
 use cairn_audit::lottery::state::{Proven, ranking_label, stage_label};
 use cairn_client::ids::parse_hash;
+use cairn_client::json::map::MapFacts;
+use cairn_client::json::proof::Facts;
 use cairn_client::{json, session, system};
 use cairn_ledger::apps::lottery::facts::LotteryFacts;
 use cairn_ledger::apps::lottery::places::objections_until;
@@ -53,12 +55,15 @@ pub async fn show(global: &Global, args: Show) -> Result<(), Failure> {
     let facts = list::facts(&session, &lottery).await?;
     let mut json = view.json(&session.chain, &lottery);
     // The state's proof has neither the offices' names nor the organiser's other draws.
-    if let (Some(proven), Value::Object(queried)) =
-        (json.facts.as_object_mut(), json::lottery::facts(&facts))
-    {
+    if let (Some(proven), Value::Object(queried)) = (
+        json.facts.as_object_mut(),
+        serde_json::json!(json::lottery::LotteryFacts::of(&facts)),
+    ) {
         proven.extend(queried);
     }
-    json.facts["not_shown"] = json::proof::not_shown(&not_shown::of_lottery(&facts));
+    json.facts["not_shown"] = serde_json::json!(json::certificate::NotShown::all(
+        &not_shown::of_lottery(&facts)
+    ));
     output::print(global, &json, |_| view.table(&facts));
     Ok(())
 }
@@ -259,9 +264,9 @@ impl LotteryView {
             value: Some(canonical::encode(&lottery.state)),
             checkpoint: lottery.checkpoint.clone(),
         };
-        let facts = json::proof::map_value_at(chain, &value, system::now_ms());
+        let facts = Facts::Map(MapFacts::of(chain, &value, system::now_ms()));
         LotteryJson {
-            facts: json::proof::on_ledger(chain, facts),
+            facts: facts.on_ledger(chain),
             lottery_id: &self.lottery_id,
             what_comes_next: self.what_comes_next,
             beacon: self.beacon.as_ref(),

@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use cairn_audit::lottery::beacon::Beacon;
-use cairn_client::json::proof;
+use cairn_client::json;
+use cairn_client::json::proof::Facts;
 use cairn_ledger::apps::lottery::check::{Checked, Verdict};
 use cairn_ledger::apps::lottery::facts::ApplicantFacts;
 use cairn_ledger::apps::lottery::schedule::Moment;
@@ -62,11 +63,12 @@ impl ResultView {
         // A proof from a receipt may be old, and does not show what happened since.
         let shown_ms = now_ms.min(checkpoint.latest_as_of_ms());
         let shown_ms = Moment::of(checkpoint, shown_ms).next_block_ms();
-        let facts_json = proof::applicant_at(chain, proof, checked, checkpoint, true, now_ms);
+        let facts_json =
+            json::lottery::ApplicantFacts::of(chain, proof, checked, checkpoint, true, now_ms);
         ResultView {
             lottery_id: hex::encode(&proof.lottery_id),
             facts: ApplicantFacts::of(chain, proof, checked),
-            facts_json: proof::on_ledger(chain, facts_json),
+            facts_json: Facts::Applicant(facts_json).on_ledger(chain),
             listed: Listed::of(&checked.lottery, (checked.row.tier, checked.row.weight)),
             preparation: PreparationView::of(&checked.lottery, shown_ms),
             now_ms,

@@ -2,7 +2,9 @@
 
 use std::path::Path;
 
+use cairn_client::json::certificate::{CheckpointFacts, ConsistencyFacts};
 use cairn_client::json::proof;
+use cairn_client::json::proof::Facts;
 use cairn_client::session::rejected;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::verify::consistency::{ConsistencyError, Extension};
@@ -54,7 +56,8 @@ pub fn receipt(
     ));
     lines.extend(Certificate::of(&extension.checkpoint).lines());
     let caveat = held_path.is_none().then_some(OTHER_CHECKPOINT);
-    Ok(valid(chain, proof::consistency(&extension), lines, caveat))
+    let facts = Facts::Consistency(ConsistencyFacts::of(Some(&extension)));
+    Ok(valid(chain, facts.on_ledger(chain), lines, caveat))
 }
 
 /// Verifies the response of `GetCheckpoint`, and that its log extends that of the checkpoint at `held_path`.
@@ -66,7 +69,7 @@ pub fn lone(
     let newest = verify::certified(chain, &lone.epoch_changes, lone.checkpoint.as_ref())
         .map_err(rejected)?;
     let certificate = Certificate::of(&newest);
-    let mut facts = proof::checkpoint(&newest);
+    let mut facts = Facts::Checkpoint(CheckpointFacts::of(&newest)).on_ledger(chain);
     facts["certificate"] = certificate.checkpoint_json();
     let mut lines = Vec::new();
     if let Some(path) = held_path {
@@ -117,5 +120,5 @@ fn valid(
     let mut not_proven = Vec::from_iter(caveat.map(str::to_owned));
     not_proven.extend(not_shown::of_checkpoint().iter().map(ToString::to_string));
     lines.push(line("it does not prove", list(&not_proven)));
-    (proof::on_ledger(chain, facts), lines)
+    (facts, lines)
 }

@@ -11,7 +11,11 @@ use cairn_audit::lottery::beacon::Beacon;
 use cairn_client::age::Age;
 use cairn_client::authors::AuthorNames;
 use cairn_client::evidence::document_hash;
+use cairn_client::json::entry::EntryFacts;
+use cairn_client::json::kv::NameFacts;
+use cairn_client::json::map::MapFacts;
 use cairn_client::json::proof;
+use cairn_client::json::proof::Facts;
 use cairn_client::session::rejected;
 use cairn_ledger::apps::evidence;
 use cairn_ledger::apps::health_codes::code;
@@ -71,7 +75,7 @@ impl Explanation {
         checkpoint: &CertifiedCheckpoint,
         proven: Vec<String>,
         not_shown: &[NotShown],
-        facts: Value,
+        facts: Facts,
     ) -> Explanation {
         let sentence = |one: &NotShown| match one {
             NotShown::RowOwner => format!("{one}: {HOW_TO_OPEN}"),
@@ -86,7 +90,7 @@ impl Explanation {
             entry: None,
             certificate: Certificate::of(checkpoint),
             steps: Vec::new(),
-            facts: proof::on_ledger(chain, facts),
+            facts: facts.on_ledger(chain),
         }
     }
 
@@ -186,7 +190,7 @@ pub fn entry(chain: &Chain, receipt: &v1::Receipt, body: &Bytes) -> Result<Expla
     }
     let has_body = body.len() as u64 == verified.envelope.body_len;
     let not_shown = not_shown::of_receipt(verified.envelope.kind(), has_body);
-    let facts = proof::entry(&verified, body);
+    let facts = Facts::Entry(EntryFacts::of(&verified, body));
     Ok(Explanation {
         warning: versions::receipt_warning(&verified),
         as_of_ms: None,
@@ -207,10 +211,12 @@ pub fn map(
 ) -> Result<Explanation, Failure> {
     let verified = verify::map_receipt(chain, receipt).map_err(rejected)?;
     let at_ms = time.status_ms(verified.checkpoint.latest_as_of_ms());
-    let facts = proof::map_value_at(chain, &verified, at_ms);
+    let facts = MapFacts::of(chain, &verified, at_ms);
+    let shown = facts.stored.value.clone().unwrap_or_default();
+    let facts = Facts::Map(facts);
     let mut proven = match &verified.value {
         None => vec![absence(&verified)],
-        Some(value) => presence(chain, &verified, value, &facts["value"], time.now_ms())?,
+        Some(value) => presence(chain, &verified, value, &shown, time.now_ms())?,
     };
     let not_shown = match facts::lottery(chain, &verified) {
         Some(lottery) => {
@@ -270,7 +276,7 @@ pub fn code_history(
         format!("state {number}: {status} from {since}, {cause}{lapse}; valid until {end}")
     }));
     let at_ms = time.status_ms(verified.checkpoint.latest_as_of_ms());
-    let facts = proof::code_history_at(chain, &verified, &states, at_ms);
+    let facts = Facts::Map(MapFacts::of(chain, &verified, at_ms).with_history(&states));
     let not_shown = not_shown::of_code_history();
     Ok(Explanation::new(
         chain,
@@ -309,7 +315,7 @@ pub fn kv(chain: &Chain, given: &v1::KvProof, expected: &Expected) -> Result<Exp
         proven.push("there was no other version".to_owned());
     }
     let not_shown = not_shown::of_name(&name);
-    let facts = proof::name(&name);
+    let facts = Facts::Name(NameFacts::of(&name));
     Ok(Explanation {
         warning: Some(versions::file_warning()),
         ..Explanation::new(chain, &name.checkpoint, proven, &not_shown, facts)
@@ -548,7 +554,14 @@ pub fn applicant(
     proven.extend(opening.map(|_| "the row is that of the identity that you gave".to_owned()));
     let is_opened = opening.is_some();
     let not_shown = not_shown::of_applicant(&facts, is_opened);
-    let facts = proof::applicant_at(chain, proof, &checked, &checkpoint, is_opened, now_ms);
+    let facts = Facts::Applicant(cairn_client::json::lottery::ApplicantFacts::of(
+        chain,
+        proof,
+        &checked,
+        &checkpoint,
+        is_opened,
+        now_ms,
+    ));
     Ok(Explanation::new(
         chain,
         &checkpoint,

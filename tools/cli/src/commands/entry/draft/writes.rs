@@ -124,7 +124,7 @@ fn quoted(heading: &str, value: &[u8], excerpt: fn(&[u8]) -> Excerpt) -> String 
 }
 
 fn to_json(write: &Write) -> Value {
-    let mut fields = json::write(&write.recorded);
+    let mut fields = json!(json::WriteFacts::of(&write.recorded));
     fields["replaces"] = match &write.replaces {
         Replaces::Unknown => json!({ "state": "unknown" }),
         Replaces::Nothing => json!({ "state": "absent", "version": 0 }),

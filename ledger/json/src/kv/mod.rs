@@ -1,0 +1,21 @@
+//! The results of registers.
+//!
+//! - `name`: the verified versions of a name.
+//! - `listing`, `change`: an author's present values, and their changes.
+//! - `writes`: what an entry has written.
+//! - `written`: the result of a put.
+
+mod change;
+mod listing;
+mod name;
+mod writes;
+mod written;
+
+pub use change::{Change, ChangedVersion};
+pub use listing::{ListedValue, ListingSummary};
+pub use name::{LatestVersion, NameFacts, VersionFacts};
+pub use writes::{
+    KEY, NEVER_HELD, NamedValueFacts, RegisterFacts, TRANSACTION_KEY, TransactionFacts, WRITES_KEY,
+    WriteFacts,
+};
+pub use written::Written;
