@@ -1,7 +1,6 @@
 //! What nodes and clients agree on about `SubmitEntry`, beyond its messages.
 //!
-//! A rejected entry is an error, whose details contain the entry's status beside the `ErrorInfo`. Nodes of release
-//! 0.1.4 return that status in a successful response instead. [`reported_status`] reads both forms.
+//! A rejected entry is an error, whose details contain the entry's status beside the `ErrorInfo`.
 
 use prost::Message as _;
 use prost_types::Any;

@@ -2,14 +2,14 @@
 
 use std::path::Path;
 
-use cairn_client::cause::Cause;
+use cairn_client::cause::{Cause, Intent};
 use cairn_client::cause_key::{NOT_CERTIFIED, UNDECIDED};
 use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::language::{Bilingual, Language};
 use cairn_client::terms::{CAUSE, REJECT_REASON};
 use cairn_proto::v1::RejectReason;
 
-use crate::wording;
+use crate::file_names;
 
 /// Why a step was not taken.
 #[derive(Debug)]
@@ -91,7 +91,7 @@ impl DeskError {
 
     /// The same error without the paths of the files in the desk's `directory`.
     pub fn without_paths(self, directory: &Path) -> DeskError {
-        let reword = |text: &str, language| wording::without_paths(text, directory, language);
+        let reword = |text: &str, language| file_names::without_paths(text, directory, language);
         match self {
             DeskError::Message(Bilingual { zh, en }) => DeskError::message(
                 reword(&zh, Language::Chinese),
@@ -123,7 +123,6 @@ impl DeskError {
 
     /// The failure of a form. Without a reason of its own in Chinese, it points to the hints of the fields.
     pub fn misfilled(failure: Failure) -> DeskError {
-        let failure = failure.map(|message| wording::with_labels(&message));
         let is_general = matches!(
             failure.cause_key(),
             "FAILED" | "USAGE" | "FIELD_OUT_OF_RANGE" | "BODY_MALFORMED"
@@ -213,14 +212,20 @@ impl DeskError {
             || matches!(failure.cause(), Some(Cause::OldAnswer(_)))
     }
 
-    /// The step's own message, in English and in a clerk's terms, if it says more than the headline.
+    /// The step's own message, in English.
     pub fn details(&self) -> Option<String> {
-        let failure = self.failure()?;
-        let message = wording::without_commands(&failure.to_string());
-        if failure.refused_for().is_some() {
-            return Some(wording::with_labels(&message));
-        }
-        Some(message)
+        self.failure().map(Failure::to_string)
+    }
+
+    /// The intent that would override the refusal.
+    pub fn intent(&self) -> Option<Intent> {
+        self.failure()?
+            .causes()
+            .iter()
+            .find_map(|cause| match cause {
+                Cause::NeedsIntent(intent) => Some(*intent),
+                _ => None,
+            })
     }
 
     /// The failure of the step, unless the desk itself has refused it.

@@ -25,7 +25,7 @@
 //! - `store`: the office's directory, with its settings, keys, drafts, documents and cards, and the outbox, in which
 //!   every entry is stored before it is sent.
 //! - `error`, `options`: `DeskError`, and the [`Options`] of [`run`].
-//! - `wording`: rewords the steps' messages for clerks.
+//! - `file_names`: what a clerk calls the desk's own files.
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
@@ -34,6 +34,7 @@ mod counter;
 mod desk;
 mod error;
 mod exchange;
+mod file_names;
 mod job_runner;
 mod options;
 mod pages;
@@ -42,7 +43,6 @@ mod server;
 mod station;
 mod store;
 mod ui;
-mod wording;
 mod workflows;
 
 use std::fs::TryLockError;

@@ -10,6 +10,7 @@ use cairn_client::bad_lines::BadLines;
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
+use cairn_client::remedy::Remedy;
 use cairn_client::text::many;
 use cairn_files::excerpt::excerpt;
 
@@ -32,6 +33,7 @@ pub struct Problems {
     causes: Vec<Cause>,
     /// The last lines, in English only.
     advice: String,
+    remedies: Vec<Remedy>,
 }
 
 /// Problems that are told in the same words.
@@ -148,6 +150,11 @@ impl Problems {
         self.advice.push_str(&format!("\n{advice}"));
     }
 
+    /// Adds a remedy for the whole list.
+    pub fn offer(&mut self, remedy: Remedy) {
+        self.remedies.push(remedy);
+    }
+
     /// The lines that are shown and can be confirmed.
     pub fn doubtful(&self) -> Vec<u64> {
         let lines = self.causes.iter().find_map(|cause| match cause {
@@ -200,6 +207,10 @@ impl Problems {
         let failure = self.listed().into_failure(Failure::failed);
         let failure = failure.during(&file.display().to_string());
         let failure = failure.with_bad_lines(self.all.showing(self.shown.len()));
+        let failure = self
+            .remedies
+            .into_iter()
+            .fold(failure, Failure::with_remedy);
         self.causes.into_iter().fold(failure, Failure::because)
     }
 

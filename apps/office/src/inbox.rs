@@ -208,7 +208,8 @@ pub async fn renew(
         return refused(en, "只有起草单位才能重新起草。");
     }
     if !is_renewable(envelope.kind()) {
-        let en = "an order is renewed by the command that drafted it: run cairn code order again";
+        let en =
+            "an order cannot be renewed here: give the same order again, which creates a new draft";
         return refused(en, "请在“健康码”页面上点“继续”，重新起草这项赋码决定。");
     }
     let state = session.entry_status(&entry_id(expired)).await?.state();

@@ -5,6 +5,7 @@
 use bytes::Bytes;
 use cairn_client::drafts;
 use cairn_client::failure::Failure;
+use cairn_client::remedy::Remedy;
 use cairn_client::session::Session;
 use cairn_client::submit::{is_checked, reject_reason};
 use cairn_ledger::entry::Signer;
@@ -81,9 +82,7 @@ pub async fn add(
             "the rules do not require an approval by the key {key}, so the draft was not changed"
         ),
     );
-    Err(refusal.with_key(reason).map(|message| {
-        format!("{message}. To see whose approval is missing, run: cairn entry check")
-    }))
+    Err(refusal.with_key(reason).with_remedy(Remedy::CheckDraft))
 }
 
 async fn has_wrong_signer(session: &Session, entry: &v1::SignedEntry) -> Result<bool, Failure> {

@@ -4,6 +4,7 @@ use bytes::Bytes;
 use cairn_client::drafts;
 use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
+use cairn_client::remedy::Remedy;
 use cairn_client::session::Session;
 use cairn_client::submit::reject_reason;
 use cairn_ledger::edition::TRANSACTIONS;
@@ -43,11 +44,14 @@ pub(crate) async fn check_edition(
     }
     let needed = TRANSACTIONS.first_edition();
     let message = format!(
-        "an approver needs edition {needed} of the rules, and the ledger uses edition {edition}; the members can \
-         upgrade with: cairn rules propose"
+        "an approver needs edition {needed} of the rules, and the ledger uses edition {edition}"
     );
     let chinese = format!(
         "指定批准单位需要第 {needed} 版规则，而账本现在使用第 {edition} 版。请先由成员机构更换规则。"
     );
-    Err(Failure::refused(reject_reason(RejectReason::EditionTooEarly), message).in_chinese(chinese))
+    Err(
+        Failure::refused(reject_reason(RejectReason::EditionTooEarly), message)
+            .in_chinese(chinese)
+            .with_remedy(Remedy::UpgradeEdition),
+    )
 }

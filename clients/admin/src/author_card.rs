@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use cairn_client::failure::Failure;
 use cairn_client::json::words::role_word;
 use cairn_client::key_file::{self, Passphrases, Purpose};
+use cairn_client::remedy::Remedy;
 use cairn_client::session::Session;
 use cairn_client::sign::check_format;
 use cairn_client::text::fingerprint;
@@ -75,9 +76,10 @@ pub async fn to_register(
     let authors = card::read_any(path)?.1;
     if authors.is_empty() {
         return Err(Failure::failed(format!(
-            "{} is the card of a member, and lists no additional authors. To add the member, run: cairn member add",
+            "{} is the card of a member, and lists no additional authors",
             path.display()
-        )));
+        ))
+        .with_remedy(Remedy::AddMember));
     }
     only_new(session, path, authors, role).await
 }
@@ -133,13 +135,12 @@ async fn only_new(
         [author] => Ok(author.clone()),
         [] => Err(Failure::failed(format!(
             "{name} has no key that is new to the ledger: this change is recorded already, or the card has a \
-             former key, which cannot be used again. Check with cairn author list, or create a new key with cairn \
-             author init"
-        ))),
+             former key, which cannot be used again"
+        )).with_remedy(Remedy::CreateAuthorKey)),
         several => Err(Failure::usage(format!(
-            "{name} has several new keys, and each key needs a separate change; choose one with --role: {}",
+            "{name} has several new keys, and each key needs a separate change; their roles are: {}",
             roles(several)
-        ))),
+        )).with_remedy(Remedy::ChooseRole)),
     }
 }
 

@@ -10,6 +10,7 @@ use cairn_client::failure::Failure;
 use cairn_client::file;
 use cairn_client::key_file::public_part::PublicPart;
 use cairn_client::key_file::{self, Purpose};
+use cairn_client::remedy::Remedy;
 use cairn_client::text::fingerprint;
 use cairn_ledger::data::address::Address;
 use cairn_ledger::encoding::canonical;
@@ -128,10 +129,10 @@ fn expect_file(path: &Path) -> Result<(), Failure> {
         _ => return Ok(()),
     };
     Err(Failure::failed(format!(
-        "cannot read {}: {problem}. Specify a card: the file member.card from cairn member init or rekey, or \
-         author.card from cairn author init",
+        "cannot read {}: {problem}. Specify a card: the file member.card or author.card",
         path.display()
-    )))
+    ))
+    .with_remedy(Remedy::CreateCard))
 }
 
 /// Reads a card and its authors as they are written.
@@ -159,9 +160,10 @@ pub fn read(path: &Path) -> Result<Contents, Failure> {
     let (member, authors) = read_any(path)?;
     let member = member.ok_or_else(|| {
         Failure::failed(format!(
-            "{} is the card of an author, not of a member. Use it with cairn author add or cairn author rotate",
+            "{} is the card of an author, not of a member",
             path.display()
         ))
+        .with_remedy(Remedy::UseAuthorCard)
         .in_chinese("这不是成员机构的名片。请向该机构的运维人员索取 member.card。")
     })?;
     Ok(Contents { member, authors })

@@ -8,6 +8,7 @@ use cairn_client::author_search::AuthorKey;
 use cairn_client::failure::Failure;
 use cairn_client::index::RequiredAnswers;
 use cairn_client::progress::Progress;
+use cairn_client::remedy::Remedy;
 use cairn_client::session::Session;
 use cairn_client::text::{nearest, timestamp};
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
@@ -169,16 +170,17 @@ impl<'a> Search<'a> {
             .find(|name| name.to_lowercase().contains(&part));
         let similar = nearest(names, typed).or(containing);
         let similar = similar.map_or(String::new(), |name| format!(", but one is \"{name}\""));
-        let message = format!("no author is called \"{typed}\"{similar}; {LIST}");
-        Err(Failure::not_found(message))
+        let message = format!("no author is called \"{typed}\"{similar}");
+        Err(Failure::not_found(message).with_remedy(Remedy::ListAuthors))
     }
 }
-
-const LIST: &str = "cairn author list shows all authors";
 
 /// The id of the author that has or had this key.
 async fn author_id(session: &Session, key: &Hash) -> Result<Hash, Failure> {
     let signer = Signers::new(session).find(key.as_bytes()).await?;
     let id = signer.and_then(|signer| Hash::from_slice(&signer.id));
-    id.ok_or_else(|| Failure::not_found(format!("{key} is not the id or key of an author; {LIST}")))
+    id.ok_or_else(|| {
+        Failure::not_found(format!("{key} is not the id or key of an author"))
+            .with_remedy(Remedy::ListAuthors)
+    })
 }

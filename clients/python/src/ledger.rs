@@ -13,9 +13,7 @@ use cairn_json::{pass, write};
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::verify;
-use cairn_proto::schema::Described as _;
 use cairn_proto::v1;
-use prost::Message as _;
 use pyo3::prelude::*;
 
 use crate::closer::Closer;

@@ -5,8 +5,9 @@ use std::pin::pin;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use cairn_client::cause::Cause;
+use cairn_client::cause::{Cause, Intent};
 use cairn_client::failure::{Failure, FailureKind};
+use cairn_client::remedy::Remedy;
 use cairn_client::session::{SentEntries, Session};
 use cairn_json::pass::PassError;
 use pyo3::call::PyCallArgs;
@@ -157,9 +158,12 @@ pub fn raised(py: Python<'_>, failure: &Failure) -> PyErr {
     };
     let (cause, retryable) = (failure.cause_key(), failure.is_retryable());
     let message = match failure.cause() {
-        Some(Cause::NeedsIntent(intent)) => {
-            let argument = intent.option.replace('-', "_");
-            format!("{failure}; if that is intended, pass {argument}=True")
+        Some(Cause::NeedsIntent(intent)) => match argument(*intent) {
+            Some(argument) => format!("{failure}; if that is intended, pass {argument}=True"),
+            None => failure.to_string(),
+        },
+        _ if failure.remedies().contains(&Remedy::SpecifyVersion) => {
+            format!("{failure}: pass if_version")
         }
         Some(Cause::TooFewIndexes) => format!(
             "{failure}: connect to nodes of two institutions, or pass without_index=True or trust_one_index=True"
@@ -181,6 +185,35 @@ pub fn raised(py: Python<'_>, failure: &Failure) -> PyErr {
         error.value(py).setattr("is_outcome_unknown", true)
     });
     described.err().unwrap_or(error)
+}
+
+/// The keyword argument that states an intent.
+fn argument(intent: Intent) -> Option<&'static str> {
+    match intent {
+        Intent::Confusable => Some("allow_confusable"),
+        Intent::Guessable => Some("allow_guessable"),
+        Intent::Unerasable => Some("allow_unerasable"),
+        Intent::RevokedAuthor => Some("allow_revoked"),
+        Intent::EraseInUse => Some("erase_in_use"),
+        // The library has no call that needs one of these.
+        Intent::AbsentName
+        | Intent::Overwrite
+        | Intent::Resend
+        | Intent::LeaveCertificates
+        | Intent::LeaveNewer
+        | Intent::DisplaceAppeals
+        | Intent::SecondCodes
+        | Intent::ExceedMandate
+        | Intent::ReplaceLedgers
+        | Intent::ShortPeriods
+        | Intent::WithoutUnits
+        | Intent::SimilarUnits
+        | Intent::FewerUnits
+        | Intent::WithoutContact
+        | Intent::UnmaskedNumbers
+        | Intent::WithHolderKeys
+        | Intent::TooFewContributors => None,
+    }
 }
 
 /// The exception for a pass, a trust file or a gate that was not made.

@@ -6,6 +6,7 @@
 use std::path::PathBuf;
 
 use cairn_ledger::hash::Hash;
+pub use cairn_writes::Intent;
 
 /// Why something failed.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -83,16 +84,4 @@ pub enum Cause {
     WaitingDrafts(Vec<Hash>),
     /// The step did what it could, and the message says what is left.
     Incomplete,
-}
-
-/// An irreversible effect that a step has only if the caller asks for it.
-///
-/// A step that would publish, erase, ease a restriction or undo someone's change does not warn. It fails before
-/// anything is signed, unless the caller has stated that intent.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Intent {
-    /// The cause key of the refusal, such as `SECOND_CODES`.
-    pub key: &'static str,
-    /// The name of the option that states the intent, such as `second-codes`. The CLI has a flag of this name.
-    pub option: &'static str,
 }

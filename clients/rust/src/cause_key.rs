@@ -36,7 +36,7 @@ macro_rules! keys {
         pub(crate) fn key_of(cause: &Cause) -> Option<&'static str> {
             match cause {
                 $($cause => Some($key),)*
-                Cause::NeedsIntent(intent) => Some(intent.key),
+                Cause::NeedsIntent(intent) => Some(intent.key()),
                 Cause::NotLinearizable | Cause::TooFewIndexes => None,
                 Cause::StateOf(_) | Cause::Questions(_) | Cause::Conflict(_) => None,
             }

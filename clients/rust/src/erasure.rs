@@ -23,12 +23,6 @@ const MAX_NAMED: usize = 10;
 /// The entries that are read at once.
 const PAGE: u32 = 1_000;
 
-/// Erasing latest values, open appeals, or the lists of orders in force.
-const IN_USE: Intent = Intent {
-    key: "BODIES_IN_USE",
-    option: "erase-in-use",
-};
-
 /// The first leaf whose body a value, an appeal or an order needs, and the id of its entry.
 type Use = (u64, Hash);
 
@@ -38,9 +32,11 @@ pub async fn refuse_in_use(session: &Session, kind: EntryKind, body: &[u8]) -> R
         return Ok(());
     };
     match in_use(session, &erasure).await? {
-        Some(Bilingual { zh, en }) => Err(IN_USE
-            .refusal(format!("nothing was signed: {en}"))
-            .in_chinese(format!("没有起草。{zh}"))),
+        Some(Bilingual { zh, en }) => Err(Failure::needs(
+            Intent::EraseInUse,
+            format!("nothing was signed: {en}"),
+        )
+        .in_chinese(format!("没有起草。{zh}"))),
         None => Ok(()),
     }
 }

@@ -19,6 +19,7 @@ use tonic_types::StatusExt as _;
 use crate::bad_lines::BadLines;
 use crate::cause::{Cause, Intent};
 use crate::cause_key::{self, HISTORY_CHANGED, NO_ANSWER, NODE_BEHIND, NOT_CERTIFIED, OLD_ANSWER};
+use crate::remedy::Remedy;
 
 /// Why an operation failed.
 ///
@@ -37,6 +38,7 @@ struct Details {
     chinese: Option<String>,
     /// In the order in which they were added.
     causes: Vec<Cause>,
+    remedies: Vec<Remedy>,
     bad_lines: Option<Arc<BadLines>>,
     source: Option<Arc<dyn Error + Send + Sync>>,
 }
@@ -75,6 +77,7 @@ impl Failure {
             message: bounded(message),
             chinese: None,
             causes: Vec::new(),
+            remedies: Vec::new(),
             bad_lines: None,
             source: None,
         }))
@@ -89,6 +92,11 @@ impl Failure {
     /// A failure of the kind [`FailureKind::Failed`].
     pub fn failed(message: impl Into<String>) -> Failure {
         Failure::new(FailureKind::Failed, message.into())
+    }
+
+    /// The failure for a caller that has not stated this intent. `effect` describes what the step would have done.
+    pub fn needs(intent: Intent, effect: impl Into<String>) -> Failure {
+        Failure::failed(effect).because(Cause::NeedsIntent(intent))
     }
 
     /// A failure of the kind [`FailureKind::Unknown`].
@@ -216,6 +224,11 @@ impl Failure {
         &self.0.causes
     }
 
+    /// The steps that may help, in the order in which they were added.
+    pub fn remedies(&self) -> &[Remedy] {
+        &self.0.remedies
+    }
+
     /// All bad lines, if the failure is the refusal of a list with bad lines.
     pub fn bad_lines(&self) -> Option<&BadLines> {
         self.0.bad_lines.as_deref()
@@ -291,6 +304,12 @@ impl Failure {
         self
     }
 
+    /// Adds a step that may help, if there is one.
+    pub fn with_remedy(mut self, remedy: impl Into<Option<Remedy>>) -> Failure {
+        self.0.remedies.extend(remedy.into());
+        self
+    }
+
     /// Adds all bad lines of the list that the message is about.
     pub fn with_bad_lines(mut self, bad_lines: BadLines) -> Failure {
         self.0.bad_lines = (bad_lines.count() > 0).then(|| Arc::new(bad_lines));
@@ -344,13 +363,6 @@ impl fmt::Display for Failure {
 impl Error for Failure {
     fn source(&self) -> Option<&(dyn Error + 'static)> {
         Some(self.0.source.as_deref()?)
-    }
-}
-
-impl Intent {
-    /// The failure for a caller that has not stated this intent. `effect` describes what the step would have done.
-    pub fn refusal(self, effect: impl Into<String>) -> Failure {
-        Failure::failed(effect).because(Cause::NeedsIntent(self))
     }
 }
 

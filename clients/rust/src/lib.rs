@@ -138,6 +138,7 @@
 // | | `age` | whether a response is recent enough |
 // | base | `failure`, `cause` | errors, and causes to which an application adds its own advice |
 // | | `bad_lines` | all bad lines of a list that was refused |
+// | | `remedy` | steps that may help, which each front end words |
 // | | `cause_key` | the stable names of causes |
 // | | `file`, `irreplaceable` | replacing files without damage; files that no result may replace |
 // | | `result_kind` | the files that a result may replace |
@@ -182,6 +183,7 @@ pub mod outbox;
 pub mod private_file;
 pub mod progress;
 pub mod proofs;
+pub mod remedy;
 pub mod result_kind;
 pub mod session;
 pub mod settings;

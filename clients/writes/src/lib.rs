@@ -22,6 +22,7 @@
 //! | `options` | what the caller asks for |
 //! | `request` | what the state machine asks of its driver |
 //! | `report` | how a call ends |
+//! | `intent` | the choices that override a refusal, in every library |
 //! | `rotation` | idempotency keys after a change of the signing key |
 //! | `attempts` | whether an entry that was sent may still be recorded |
 
@@ -29,6 +30,7 @@
 
 mod attempts;
 mod call;
+mod intent;
 mod options;
 mod report;
 mod request;
@@ -36,6 +38,7 @@ pub mod rotation;
 
 pub use attempts::Attempts;
 pub use call::{Progress, PutCall, Ticket};
+pub use intent::Intent;
 pub use options::{Goal, Mode, Options};
 pub use report::{PutError, Refusal, Report, Row, StopCause, Stopped, Written};
 pub use request::{Freshness, Request, RequestFailure, Response, Verdict, VersionsRequest};

@@ -206,3 +206,15 @@ impl From<StateError> for ReadError {
         ReadError::unreadable(error)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_error_repeats_only_a_part_of_a_long_request() {
+        let status = invalid(&"键".repeat(70_000), "there is no such field");
+        assert!(status.message().ends_with("键: there is no such field"));
+        assert!(status.details().len() < 2 * MAX_TEXT);
+    }
+}

@@ -5,7 +5,7 @@ use std::time::Duration;
 use cairn_consensus::ReadBarrierError;
 use cairn_ledger::data::state::StateError;
 use cairn_reads::ReadError;
-pub use cairn_reads::errors::{DOMAIN, Failure, invalid, not_found, reason};
+pub use cairn_reads::errors::{Failure, invalid, reason};
 use tonic::{Code, Status};
 use tonic_types::StatusExt;
 
@@ -172,6 +172,8 @@ pub fn no_view() -> Status {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
+    use cairn_reads::errors::{DOMAIN, not_found};
+
     use super::*;
 
     #[test]
@@ -202,12 +204,5 @@ mod tests {
         }
         assert!(no_view().get_error_details().retry_info().is_some());
         assert!(!unreadable(&"secret detail").message().contains("secret"));
-    }
-
-    #[test]
-    fn an_error_repeats_only_a_part_of_a_long_request() {
-        let status = invalid(&"键".repeat(70_000), "there is no such field");
-        assert!(status.message().ends_with("键: there is no such field"));
-        assert!(status.details().len() < 2 * MAX_TEXT);
     }
 }

@@ -2262,8 +2262,7 @@ pub struct GetNodeStatusResponse {
     /// Height of the first block of the next edition.
     #[prost(uint64, tag = "24")]
     pub next_rules_height: u64,
-    /// The longest round trip to another member that the node's timing settings allow, in milliseconds. Nodes of older
-    /// releases report 0.
+    /// The longest round trip to another member that the node's timing settings allow, in milliseconds.
     #[prost(uint64, tag = "25")]
     pub longest_round_trip_ms: u64,
     /// Number of voting members. 0 if the cluster has not been bootstrapped yet, or if the node has just started.
@@ -2286,7 +2285,7 @@ pub struct GetNodeStatusResponse {
     #[prost(message, repeated, tag = "31")]
     pub faults: ::prost::alloc::vec::Vec<Fault>,
     /// The membership status of this node and its keys: "member", "joining" (not a member yet), "removed" or "keys
-    /// replaced". Nodes of older releases leave the field empty.
+    /// replaced".
     #[prost(string, tag = "32")]
     pub standing: ::prost::alloc::string::String,
     /// Height of the block in which the members removed this node or replaced the node's keys. 0 if neither has happened.
@@ -4543,7 +4542,7 @@ pub struct CosignatureAnswer {
     /// Milliseconds since 1970, by the responding member's clock.
     #[prost(uint64, tag = "2")]
     pub clock_ms: u64,
-    /// The number and the cosigning key with which the responding node runs. Nodes of older releases omit this field.
+    /// The number and the cosigning key with which the responding node runs.
     #[prost(message, optional, tag = "3")]
     pub keys: ::core::option::Option<KeyProof>,
 }
@@ -4610,14 +4609,14 @@ pub struct RollbackCheckResponse {
     /// The newest epoch that the responding node knows.
     #[prost(uint64, tag = "3")]
     pub epoch: u64,
-    /// The number under which the responding node knows the sender's network key. Nodes of older releases send 0.
+    /// The number under which the responding node knows the sender's network key.
     #[prost(uint64, tag = "4")]
     pub raft_id: u64,
     /// Whether the responding node is recovering from a lost disk, and has therefore forgotten what it had seen.
     #[prost(bool, tag = "5")]
     pub recovering: bool,
-    /// The progress of the responding node. Absent if that node does not participate yet, still has voters that are not
-    /// members, or runs an older release.
+    /// The progress of the responding node. Absent if that node does not participate yet, or still has voters that are
+    /// not members.
     #[prost(message, optional, tag = "6")]
     pub progress: ::core::option::Option<MemberProgress>,
     /// Like `cosigned`, but as of the time when the responding node started.
@@ -6453,7 +6452,7 @@ pub struct GetEntryStatusResponse {
     #[prost(message, optional, tag = "1")]
     pub status: ::core::option::Option<EntryStatus>,
     /// The other members from which this node has no cosignature of the entry's block, as human-readable text. Set only
-    /// while the entry is committed but not certified. Nodes of older releases leave the list empty.
+    /// while the entry is committed but not certified.
     #[prost(string, repeated, tag = "2")]
     pub awaited_cosigners: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
@@ -9548,7 +9547,7 @@ pub struct BatchGetValuesRequest {
     pub min_tree_size: u64,
     /// Reads a snapshot: the node returns the versions that were the latest when the log had this size, so that several
     /// responses show the same state. The node waits for this size as it does for min_tree_size. 0 selects the newest
-    /// state. Nodes of release 0.1.4 ignore this field.
+    /// state.
     #[prost(uint64, tag = "3")]
     pub at_tree_size: u64,
     /// Requests a local read, as in GetValueRequest. A read with at_tree_size is always local.

@@ -1,7 +1,6 @@
 //! Shows a certificate: what was certified, by whom, as of when, and what it does not prove.
 
 use cairn_client::json::certificate::CertificateFacts;
-use cairn_client::json::proof;
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_proto::v1;
 use serde::{Serialize, Serializer};

@@ -10,6 +10,7 @@ use cairn_lists::table::Asked;
 use serde::Serialize;
 
 use crate::bad_lines::{self, BadLineView};
+use crate::remedies;
 
 pub use cairn_client::failure::Failure;
 
@@ -84,6 +85,9 @@ pub fn flags_for(asked: &Asked, sheet_flag: &str) -> Option<String> {
 /// The failure's message, with the flags or the command that help.
 pub fn message(failure: &Failure) -> String {
     let mut message = failure.to_string();
+    for remedy in failure.remedies() {
+        message = with_hint(&message, &remedies::advice(remedy));
+    }
     let is_unknown = failure.kind() == FailureKind::Unknown;
     // A cause has better advice than this.
     if is_unknown && failure.causes().is_empty() {
@@ -145,7 +149,7 @@ fn advice(cause: &Cause) -> Option<String> {
         | Cause::PinLocked
         | Cause::Conflict(_)
         | Cause::Incomplete => return None,
-        Cause::NeedsIntent(intent) => format!("if that is intended, add --{}", intent.option),
+        Cause::NeedsIntent(intent) => format!("if that is intended, add {}", remedies::flag(*intent)),
         Cause::WaitingDrafts(ids) => {
             let commands = ids.iter().map(|id| format!("\n  cairn inbox withdraw {} --key FILE", &id.to_string()[..16]));
             format!("put all of those names in one list, or first run:{}", String::from_iter(commands))
@@ -190,8 +194,7 @@ fn advice(cause: &Cause) -> Option<String> {
                             windows-1252 or utf-16le"
             .to_owned(),
         Cause::Doubtful(lines) => {
-            let lines: Vec<String> = lines.iter().map(u64::to_string).collect();
-            let lines = lines.join(",");
+            let lines = remedies::joined(lines);
             format!("to confirm lines that are correct as they are, add --confirm-lines {lines}")
         }
         Cause::Questions(tags) => return flags_for(&Asked::from_tags(tags), "--sheet"),

@@ -2,8 +2,8 @@
 //!
 //! The CLI verifies every response from a node against the trusted chain before printing it.
 //! Results go to stdout, and everything else goes to stderr. The exit code shows how a command
-//! failed ([`exit`]). The rules, formats and verification are in `cairn_ledger`, which other
-//! applications can use in the same way.
+//! failed ([`exit`]), and the message has the flags that help (`remedies`). The rules, formats and verification are in
+//! `cairn_ledger`, which other applications can use in the same way.
 //!
 //! # Modules
 //!
@@ -52,6 +52,7 @@ mod period;
 mod profile;
 mod progress;
 mod recovery_review;
+mod remedies;
 mod result_file;
 mod review;
 mod safety_flags;

@@ -5,9 +5,11 @@ use std::fmt::Display;
 use cairn_admin::members::granter_review;
 use cairn_admin::members::review::Review;
 use cairn_client::language::Bilingual;
+use cairn_office::gate::gate_needs::GateNeeds;
 use serde::Serialize;
 
 use crate::output::line;
+use crate::remedies;
 
 /// Says when a draft expires, because nobody can take a signature back before then.
 pub fn expiry_line(not_after: &str) -> (String, String) {
@@ -100,8 +102,11 @@ pub struct Gates {
 }
 
 impl Gates {
-    pub fn of(needs: Option<Bilingual>) -> Gates {
-        let gates = needs.map(|needs| needs.en);
+    pub fn of(needs: Option<GateNeeds>) -> Gates {
+        let gates = needs.map(|needs| match &needs.remedy {
+            Some(remedy) => format!("{}\n{}", needs.text.en, remedies::advice(remedy)),
+            None => needs.text.en,
+        });
         Gates { gates }
     }
 

@@ -178,6 +178,7 @@ pub fn error_notice(msg: Messages, error: &DeskError) -> Markup {
                 strong { (untrusted_str(first)) }
             }
             @for line in lines { p { (untrusted_str(line.trim())) } }
+            @if let Some(advice) = error.intent().and_then(|intent| super::intents::advice(msg, intent)) { p { (advice) } }
             (super::bad_lines::of_error(msg, error))
             @if let Some(details) = details {
                 details open data-english-only[is_english_only] { summary { (msg.details()) } pre lang="en" { (visible::escape_lines(&details)) } }

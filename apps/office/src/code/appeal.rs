@@ -26,13 +26,6 @@ use cairn_proto::v1::{self, CodeStatus, EntryKind, SignaturePurpose, Visibility}
 
 use super::edition;
 
-/// Filing an appeal that blocks or replaces other appeals for the same code and order. Before edition 8, the rules
-/// accept such an appeal from a party to the order.
-pub(crate) const DISPLACE_APPEALS: Intent = Intent {
-    key: "DISPLACES_APPEALS",
-    option: "displace-appeals",
-};
-
 /// An appeal to record.
 #[derive(Debug)]
 pub struct NewAppeal {
@@ -175,11 +168,14 @@ pub async fn appeal(
         && !appeal.displace_appeals
         && let Some(harm) = harm(session, author, &appeal.body).await?
     {
-        let refusal = DISPLACE_APPEALS.refusal(format!(
-            "nothing was submitted, because {harm}; have another office file the appeal. From edition {} of the \
+        let refusal = Failure::needs(
+            Intent::DisplaceAppeals,
+            format!(
+                "nothing was submitted, because {harm}; have another office file the appeal. From edition {} of the \
              rules on, no appeal does that",
-            PROTECTED_APPEALS.first_edition()
-        ));
+                PROTECTED_APPEALS.first_edition()
+            ),
+        );
         return Err(refusal.in_chinese(
             "本单位是这个赋码决定的当事单位。按账本现行的规则，本单位提交的申诉会阻挡或顶替持码人的申诉，\
              所以没有提交。请由其他单位提交。",

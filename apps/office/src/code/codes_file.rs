@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 use cairn_client::failure::Failure;
 use cairn_client::file::Locked;
 use cairn_client::language::Bilingual;
+use cairn_client::remedy::Remedy;
 use cairn_client::{health_code, private_file};
 use cairn_ledger::apps::spelling::plain;
 use cairn_ledger::hash::Hash;
@@ -134,12 +135,12 @@ pub(super) fn read_written(path: &Path, holders: &Holders<'_>) -> Result<Vec<New
             ),
             format!(
                 "the code in line {line} was generated for another person or line than the list has at that \
-                 position; to continue, use the list of the first run; for newcomers, choose another file, and \
-                 specify this one with --issued"
+                 position; to continue, use the list of the first run; for newcomers, choose another file, and specify this one as an earlier issue"
             ),
         );
         return Err(told
             .into_failure(Failure::failed)
+            .with_remedy(Remedy::SpecifyEarlierIssues)
             .during(&path.display().to_string()));
     }
     let codes = codes.into_iter().zip(salts);

@@ -18,6 +18,7 @@ use cairn_audit::code::{acts, states};
 use cairn_client::cause::Intent;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
+use cairn_client::remedy::Remedy;
 use cairn_client::session::Session;
 use cairn_client::sign::{new_draft, sign_draft};
 use cairn_client::submit::in_order::{self, Sequence};
@@ -35,12 +36,6 @@ use cairn_proto::v1::{self, ActKind, EntryKind, Role, Visibility};
 use super::codes_file::{self, Holders, NewCode, Person};
 use super::list_checks::{IssueRecord, ListError, Names, Question};
 use super::people::{self, Held};
-
-/// Issuing codes to holders without checking whether the authority has issued codes to them before.
-pub(crate) const SECOND_CODES: Intent = Intent {
-    key: "SECOND_CODES",
-    option: "second-codes",
-};
 
 /// What to issue.
 #[derive(Debug)]
@@ -228,13 +223,13 @@ async fn check_earlier_issues(
     } else {
         format!(", and the files have only {known_codes} of them")
     };
-    Err(SECOND_CODES.refusal(format!(
+    Err(Failure::needs(Intent::SecondCodes, format!(
         "nothing was issued, because this authority has issued {} in {} before{known}. Specify the file of each \
-         earlier issue with --issued, so that those holders are omitted. Without the files, a holder who is yellow \
+         earlier issue, so that those holders are omitted. Without the files, a holder who is yellow \
          or red can get a second, green code",
         many(earlier, "code"),
         what.region
-    )))
+    )).with_remedy(Remedy::SpecifyEarlierIssues))
 }
 
 /// A code, and the commitment to its holder's document.
@@ -274,14 +269,14 @@ fn codes(what: &Issue) -> Result<(Vec<Bound>, bool), Failure> {
     }
     if found != asked {
         let next = if salted {
-            "for newcomers, choose another file, and specify this one with --issued"
+            "for newcomers, choose another file, and specify this one as an earlier issue"
         } else {
             "for new codes, choose another file"
         };
         return Err(Failure::failed(format!(
             "{path} exists, with {} instead of {asked}; to continue with them, request {found}; {next}",
             many(found, "code")
-        ))
+        )).with_remedy(salted.then_some(Remedy::SpecifyEarlierIssues))
         .in_chinese(format!(
             "上次已生成 {found} 个健康码，这次却要 {asked} 个。请使用上次的名单或数量。"
         )));
@@ -442,9 +437,9 @@ fn same_holder(
     match state {
         Some(state) if state.holder != bound => Err(Failure::failed(format!(
             "code {} is issued already, but for another holder than the one in this list; use the list of holders \
-             of the run that wrote the file of codes, or choose another file, and specify this one with --issued",
+             of the run that wrote the file of codes, or choose another file, and specify this one as an earlier issue",
             hex::encode(code)
-        ))
+        )).with_remedy(Remedy::SpecifyEarlierIssues)
         .in_chinese("有健康码已经发给了另一个人。请使用上次的名单。")),
         _ => Ok(()),
     }

@@ -63,8 +63,8 @@ impl Matched {
     pub fn remainder(&self) -> Option<String> {
         (!self.unknown.is_empty()).then(|| {
             format!(
-                "{}: no code was found for {}; check the identity numbers, add the files of other issues with \
-                 --issued, or ask the offices that may have issued the codes",
+                "{}: no code was found for {}; check the identity numbers, add the files of other issues, \
+                 or ask the offices that may have issued the codes",
                 self.list.file.display(),
                 many(self.unknown.len() as u64, "line")
             )

@@ -23,13 +23,6 @@ use cairn_proto::v1::{self, EntryKind, Role};
 
 use super::edition;
 
-/// Ending or replacing a recognition or a rejection that the authority's mandate does not cover, which the rules
-/// accept before edition 8. Also rejecting an order before edition 7, where the mandate's limits do not apply.
-pub(crate) const EXCEED_MANDATE: Intent = Intent {
-    key: "EXCEEDS_MANDATE",
-    option: "exceed-mandate",
-};
-
 /// One of these statements, for callers that get it approved.
 #[derive(Debug)]
 pub struct Statement {
@@ -130,20 +123,26 @@ impl Statement {
         if self.kind == EntryKind::OrderRejection
             && !RECOGNITION_ACTS.is_in(edition(session).await?)
         {
-            return Err(EXCEED_MANDATE.refusal(format!(
-                "nothing was signed: before edition {} of the rules, the mandate's limits and approval do not apply \
+            return Err(Failure::needs(
+                Intent::ExceedMandate,
+                format!(
+                    "nothing was signed: before edition {} of the rules, the mandate's limits and approval do not apply \
                  to the rejection of an order, and the rejection can never be ended",
-                RECOGNITION_ACTS.first_edition()
-            )));
+                    RECOGNITION_ACTS.first_edition()
+                ),
+            ));
         }
         let Some(problem) = self.unenforced(session, authority).await? else {
             return Ok(());
         };
-        Err(EXCEED_MANDATE.refusal(format!(
-            "nothing was signed, because {problem}, and this authority's mandate does not suffice. From edition {} \
+        Err(Failure::needs(
+            Intent::ExceedMandate,
+            format!(
+                "nothing was signed, because {problem}, and this authority's mandate does not suffice. From edition {} \
              of the rules on, the ledger rejects this",
-            ENDS_NEED_MANDATE.first_edition()
-        )))
+                ENDS_NEED_MANDATE.first_edition()
+            ),
+        ))
     }
 
     /// Signs it as a draft for an approver on another machine.

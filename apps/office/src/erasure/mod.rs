@@ -10,6 +10,7 @@ use cairn_client::erasure::{erased_earlier, in_use};
 use cairn_client::failure::Failure;
 use cairn_client::form::kind_word;
 use cairn_client::language::Bilingual;
+use cairn_client::remedy::Remedy;
 use cairn_client::session::Session;
 use cairn_client::text::{count, many, timestamp};
 use cairn_client::{drafts, system};
@@ -33,10 +34,10 @@ pub async fn before(
     let (edition, needed) = (newest.header().rules_version, ERASURE_OF_KINDS);
     if !needed.is_in(edition) {
         return Err(Failure::failed(format!(
-            "the ledger uses edition {edition} of the rules, and erasing a kind needs edition {}: see cairn rules \
-             propose. Until then, list entries by their ids in the form of: cairn entry new body-erasure",
+            "the ledger uses edition {edition} of the rules, and erasing a kind needs edition {}. Until the members \
+             have upgraded, list entries by their ids in a form of the kind body-erasure",
             needed.first_edition()
-        )));
+        )).with_remedy(Remedy::UpgradeEdition));
     }
     let time = timestamp(before_ms);
     // A mistyped year would erase everything.
@@ -158,7 +159,7 @@ async fn added(
             ),
             format!(
                 "Blocks {from} to {to} have up to {entries} accepted entries of all kinds, too many to count \
-                 the bodies here. To list them: cairn entry list --kind {kind} --rejected --to {}",
+                 the bodies here. Search for the entries of the kind {kind} up to {}, including rejected ones.",
                 timestamp(erasure.before_ms)
             ),
         ));

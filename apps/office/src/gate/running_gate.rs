@@ -250,8 +250,8 @@ impl RunningGate {
             let (name, end_ms) = (self.trust.path.display(), trust.not_after_ms());
             let ends = if now_ms < end_ms { "ends" } else { "ended" };
             let message = format!(
-                "the trust file {name} {ends} at {}, and the gate then rejects every pass: renew it with cairn trust \
-                 update, or give the gate nodes with --node",
+                "the trust file {name} {ends} at {}, and the gate then rejects every pass: update the file, or \
+                 give the gate the addresses of nodes",
                 timestamp(end_ms)
             );
             (Concern::TrustEnds, message)

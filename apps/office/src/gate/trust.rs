@@ -18,12 +18,6 @@ use cairn_ledger::verify::health_codes::trust::{
     Alarm, MapKey, NextTrust, Notice, Refusal, Renewed, Source, Trust,
 };
 
-/// Removing another city's ledger from a trust file, or replacing it by a history that contradicts it.
-const REPLACE_LEDGERS: Intent = Intent {
-    key: "REPLACES_LEDGERS",
-    option: "replace-ledgers",
-};
-
 /// What a trust file contains besides the members of the session's ledger.
 #[derive(Debug, Clone)]
 pub struct Export {
@@ -125,7 +119,7 @@ fn check_other_ledgers(next: &NextTrust, out: &Path) -> Result<(), Failure> {
             ),
             _ => continue,
         };
-        return Err(REPLACE_LEDGERS.refusal(effect));
+        return Err(Failure::needs(Intent::ReplaceLedgers, effect));
     }
     Ok(())
 }

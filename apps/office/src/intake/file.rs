@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use cairn_client::failure::Failure;
 use cairn_client::file::sync_folder;
 use cairn_client::progress::Progress;
+use cairn_client::remedy::Remedy;
 use cairn_client::{clock, system};
 use cairn_files::{Appender, FileKind};
 use cairn_ledger::apps::health_codes::intake::{Journal, Said, begun_at_ms};
@@ -71,8 +72,8 @@ impl JournalFile {
         let (file, bytes) = Appender::open(path).map_err(|error| match error.kind() {
             io::ErrorKind::NotFound => file_error(
                 path,
-                "there is no such journal; create one with: cairn intake begin",
-            ),
+                "there is no such journal",
+            ).with_remedy(Remedy::BeginJournal),
             io::ErrorKind::WouldBlock => file_error(
                 path,
                 "another process has this journal open; nothing was recorded; try again when that process has \

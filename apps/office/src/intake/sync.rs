@@ -67,13 +67,13 @@ impl Synced {
     pub fn remainder(&self) -> Option<String> {
         let left = (self.left > 0).then(|| {
             format!(
-                "{} cannot be submitted without the authority's key; run the command again with --authority-key",
+                "{} cannot be submitted without the authority's key",
                 many(self.left, "record")
             )
         });
         let conflicts = (!self.conflicts.is_empty()).then(|| {
             format!(
-                "{} had no effect: see above, and cairn intake list --open",
+                "{} had no effect",
                 many(self.conflicts.len() as u64, "record")
             )
         });

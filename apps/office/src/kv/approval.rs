@@ -23,11 +23,6 @@ use cairn_proto::v1::{self, DraftAction, EntryState};
 
 use crate::inbox::{SharedDraft, drafts_in};
 
-/// Sending values again that the approver has refused.
-const RESEND: Intent = Intent {
-    key: "DRAFT_REFUSED",
-    option: "resend",
-};
 /// At least the bytes that a stored message has besides its draft: signatures, a delegation and the readers.
 const MESSAGE_OVERHEAD: usize = 512;
 
@@ -211,12 +206,15 @@ fn content_of(entry: &v1::SignedEntry) -> Result<DraftContent, Failure> {
 /// The failure that reports a refusal of the draft, if there is one.
 fn refusal(draft: &SharedDraft) -> Option<Failure> {
     let (name, reason) = draft.refusals.first()?;
-    Some(RESEND.refusal(format!(
-        "nothing was sent: {} has refused these values in the draft {}, with the reason \"{}\"",
-        visible::escape(name),
-        entry_id(&draft.entry),
-        visible::escape(reason)
-    )))
+    Some(Failure::needs(
+        Intent::Resend,
+        format!(
+            "nothing was sent: {} has refused these values in the draft {}, with the reason \"{}\"",
+            visible::escape(name),
+            entry_id(&draft.entry),
+            visible::escape(reason)
+        ),
+    ))
 }
 
 /// The names whose values the put states. A value that the name has already is a correction of a waiting draft, too.

@@ -7,6 +7,7 @@ use std::io;
 
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
+use cairn_client::remedy::Remedy;
 use cairn_lists::csv_writer::CsvWriter;
 use cairn_lists::entered::Cell;
 use cairn_lists::spreadsheet::{corruption_of_text, may_be_converted};
@@ -50,8 +51,10 @@ pub fn check_complete(unlisted: &[Unlisted]) -> Result<(), Failure> {
         .iter()
         .map(|Unlisted { name, why }| format!("\n  \"{name}\" is omitted, because {why}"));
     let lines = String::from_iter(lines);
-    let message = format!("the file lacks these values; read each with cairn kv get:{lines}");
-    Err(Failure::failed(message).because(Cause::Incomplete))
+    let message = format!("the file lacks these values:{lines}");
+    Err(Failure::failed(message)
+        .because(Cause::Incomplete)
+        .with_remedy(Remedy::ReadEachName))
 }
 
 /// The content of such a file.

@@ -6,6 +6,7 @@ use bytes::Bytes;
 use cairn_client::cause::{Cause, Intent};
 use cairn_client::failure::Failure;
 use cairn_client::kv::{Basis, Outcome, Put, Row, Write};
+use cairn_client::remedy::Remedy;
 use cairn_ledger::apps::kv::check_name;
 use cairn_ledger::encoding::visible::is_hidden;
 use cairn_lists::problems::Problems;
@@ -22,13 +23,7 @@ const MAX_SHOWN: usize = 100;
 
 /// How to get names for a register whose key has several columns.
 pub const JOIN_COLUMNS: &str = "the name has to be unique for each row. If that takes several columns, add a \
-    column that joins them, for example with the formula =A2&\"/\"&B2, and specify it with --name-column";
-
-/// Replacing values with rows that do not say what they replace.
-const OVERWRITE: Intent = Intent {
-    key: "VERSION_CONFLICT",
-    option: "overwrite",
-};
+    column that joins them, for example with the formula =A2&\"/\"&B2, and take the names from that column";
 
 /// A list that can be put.
 #[derive(Debug)]
@@ -48,7 +43,7 @@ impl List {
         let unread = |error: TableError| error.failure(&list.path);
         let (table, columns) = open(list, headings)?;
         let left_out = left_out(&table, &columns, is_public);
-        let left_out = left_out.map_err(|why| Failure::failed(format!("{file}: {why}")))?;
+        let left_out = left_out.map_err(|failure| failure.during(&file.to_string()))?;
 
         let mut reader = Reader::new(&columns, &list.reading, is_public);
         let rows = table.body_noting(columns.name, &mut reader.problems);
@@ -98,11 +93,13 @@ impl List {
         }
         let explained = failure.map(|message| {
             format!(
-                "{message}. To put only what has changed since your last list, pass that list with --previous. \
+                "{message}. To put only what has changed since your last list, specify that list, too. \
                  Without it, a row could undo a later change, such as a revocation"
             )
         });
-        explained.because(Cause::NeedsIntent(OVERWRITE))
+        explained
+            .with_remedy(Remedy::SpecifyPreviousList)
+            .because(Cause::NeedsIntent(Intent::Overwrite))
     }
 }
 
@@ -158,26 +155,25 @@ fn open(list: &ListSource, headings: &Headings) -> Result<(Table, Columns), Fail
         })?;
     let found = Columns::find(table, headings);
     found.map_err(|error| match error {
-        TableError::ColumnMissing { .. } => Failure::failed(format!(
-            "{}; specify the columns with --name-column and --value-column",
-            error.failure(&list.path)
-        )),
+        TableError::ColumnMissing { .. } => {
+            error.failure(&list.path).with_remedy(Remedy::ChooseColumns)
+        }
         _ => error.failure(&list.path),
     })
 }
 
 /// The headings of the columns that are not read, or why the list cannot be put with these columns.
-fn left_out(table: &Table, columns: &Columns, is_public: bool) -> Result<Vec<String>, String> {
+fn left_out(table: &Table, columns: &Columns, is_public: bool) -> Result<Vec<String>, Failure> {
     if is_public && table.has(RESTRICTED_VALUE) {
-        return Err(format!(
-            "the column {RESTRICTED_VALUE} has restricted values, so nothing was put; put this list with --restricted"
-        ));
+        let message =
+            format!("the column {RESTRICTED_VALUE} has restricted values, so nothing was put");
+        return Err(Failure::failed(message).with_remedy(Remedy::RestrictValues));
     }
     let mut places = BTreeSet::new();
     if let Some((heading, _)) = columns.values.iter().find(|(_, at)| !places.insert(at)) {
-        return Err(format!(
-            "--value-column lists \"{heading}\" twice; pass it once"
-        ));
+        return Err(Failure::failed(format!(
+            "the column \"{heading}\" is specified twice as a part of the value; specify it once"
+        )));
     }
     let mut left_out = Vec::new();
     for (at, heading) in table.header().iter().enumerate() {
@@ -185,10 +181,9 @@ fn left_out(table: &Table, columns: &Columns, is_public: bool) -> Result<Vec<Str
             continue;
         }
         if let Some(advice) = headings::advice(heading) {
-            return Err(format!(
-                "the column \"{heading}\" would be ignored, so nothing was put: {advice}. If it is a part of the \
-                 value, specify it with --value-column"
-            ));
+            let message =
+                format!("the column \"{heading}\" would be ignored, so nothing was put: {advice}");
+            return Err(Failure::failed(message).with_remedy(Remedy::AddValueColumn));
         }
         left_out.push(heading.clone());
     }
@@ -206,6 +201,8 @@ struct Reader<'a> {
     problems: Problems,
     /// The bad lines that may be right, and those that have no data.
     to_confirm: Vec<u64>,
+    /// Lines that look like totals or notes, but have a value.
+    with_values: Vec<u64>,
     to_skip: BTreeSet<u64>,
     has_repeated_names: bool,
     confirmed: Problems,
@@ -221,6 +218,7 @@ impl<'a> Reader<'a> {
             lines: BTreeMap::new(),
             problems: Problems::up_to(MAX_SHOWN),
             to_confirm: Vec::new(),
+            with_values: Vec::new(),
             to_skip: BTreeSet::new(),
             has_repeated_names: false,
             confirmed: Problems::default(),
@@ -235,14 +233,13 @@ impl<'a> Reader<'a> {
         if let Some(nobody) = nobody.filter(|_| !is_confirmed || write.is_err()) {
             let what = doubts::described(nobody);
             let may_have_data = doubts::may_have_data(nobody, rows, row, self.columns);
+            self.with_values
+                .extend((may_have_data && write.is_ok()).then_some(line));
             let problem = match (write, may_have_data) {
                 (Ok(_), true) => format!(
-                    "{what}, but it has a value; if it is a name, add --confirm-lines {line}, and otherwise remove it \
-                     from the file"
+                    "{what}, but it has a value; if it is a name, confirm the line, and otherwise remove it from the file"
                 ),
-                (Ok(_), false) => format!(
-                    "{what}; skip the line, or add --confirm-lines {line} if this is a name"
-                ),
+                (Ok(_), false) => format!("{what}; skip the line, or confirm it if this is a name"),
                 (Err(why), true) => why,
                 (Err(_), false) => format!("{what}; it cannot be put, so skip the line"),
             };
@@ -294,7 +291,7 @@ impl<'a> Reader<'a> {
         if put.value.is_empty() {
             let filled = row.iter().filter(|field| !field.trim().is_empty());
             let what = if filled.count() == 1 {
-                "the value is empty; fill it in, or use --skip-lines if the line is only a title"
+                "the value is empty; fill it in, or skip the line if it is only a title"
             } else {
                 "the value is empty; fill it in"
             };
@@ -320,14 +317,15 @@ impl<'a> Reader<'a> {
         let mut problems = self.problems;
         let shown = problems.messages().iter().map(|(line, _)| line);
         let to_skip = shown.filter(|line| self.to_skip.contains(line));
-        let to_skip = Vec::from_iter(to_skip.map(u64::to_string)).join(",");
+        let to_skip = Vec::from_iter(to_skip.copied());
         if self.has_repeated_names {
             problems.advise(JOIN_COLUMNS);
         }
         if !to_skip.is_empty() {
-            problems.advise(&format!(
-                "to skip the titles, totals and headers among them, add --skip-lines {to_skip}"
-            ));
+            problems.offer(Remedy::SkipLines(to_skip));
+        }
+        if let Some(line) = self.with_values.first() {
+            problems.offer(Remedy::ConfirmLine(*line));
         }
         if !self.to_confirm.is_empty() {
             problems.because(Cause::Doubtful(self.to_confirm));

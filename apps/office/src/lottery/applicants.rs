@@ -6,6 +6,7 @@ use cairn_audit::lottery::state::Proven;
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
+use cairn_client::remedy::Remedy;
 use cairn_client::system;
 use cairn_client::text::count;
 use cairn_ledger::apps::lottery::roster::TagKey;
@@ -155,9 +156,9 @@ impl Applicants {
             headings.find(|(index, heading)| !used.contains(index) && means_tickets(heading));
         match ignored {
             Some((_, heading)) => Err(self.failed(&format!(
-                "the column \"{heading}\" would be ignored, so everybody would have one ticket; pass it with \
-                 --weight-column, or rename the column if it means something else"
-            ))),
+                "the column \"{heading}\" would be ignored, so everybody would have one ticket; if the column \
+                 means something else, rename it"
+            )).with_remedy(Remedy::SpecifyTicketColumn)),
             None => Ok(()),
         }
     }

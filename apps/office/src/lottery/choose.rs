@@ -15,6 +15,7 @@ use cairn_client::evidence::{self, document_hash};
 use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
 use cairn_client::progress::Progress;
+use cairn_client::remedy::Remedy;
 use cairn_client::session::Session;
 use cairn_client::system;
 use cairn_client::text::nearest;
@@ -193,10 +194,12 @@ async fn next_choices(
         // A list may be older than a correction, which it must not undo.
         let corrects = line.is_none();
         let unheard = lacks_hearing(&mut state, &mut choosers, choice, now_ms);
-        let entered = expect_listed(&listed, choice)
-            .and_then(|()| choosers.enter(&state, choice, corrects))
-            .and_then(|()| unheard.map_or(Ok(()), Err));
+        let entered =
+            expect_listed(&listed, choice).and_then(|()| choosers.enter(&state, choice, corrects));
         entered.map_err(|why| refused(*line, why))?;
+        if let Some((why, remedy)) = unheard {
+            return Err(refused(*line, why).with_remedy(remedy));
+        }
     }
     let made = given.into_iter().map(|(_, choice)| choice);
     Ok(Next {
@@ -240,7 +243,7 @@ fn lacks_hearing(
     choosers: &mut Choosers,
     choice: &v1::UnitChoice,
     now_ms: u64,
-) -> Option<Bilingual> {
+) -> Option<(Bilingual, Option<Remedy>)> {
     let row = choosers
         .rows
         .iter_mut()
@@ -255,19 +258,16 @@ fn lacks_hearing(
     let hearing = hearing(lottery, &row.place, now_ms);
     let why = told::hearing(hearing).filter(|_| !hearing.allows_change())?;
     let name = RowName::of(lottery, row.serial);
-    let advice = match hearing {
-        Hearing::Missing => format!(
-            "; record it with: cairn lottery object ID --{}s {} --notary-key KEY --document FILE",
-            name.noun(),
-            name.value()
-        ),
-        _ => "; run the same command again after that".to_owned(),
+    let (advice, remedy) = match hearing {
+        Hearing::Missing => ("", Some(Remedy::ObjectToRow(name))),
+        _ => ("; try again after that", None),
     };
     let (Bilingual { zh, en }, unit) = (told::row(name), &row.place.unit);
-    Some(Bilingual::new(
+    let why = Bilingual::new(
         format!("{zh}已选 {unit}。{}", why.zh),
         format!("{en} has {unit}, and {}{advice}", why.en),
-    ))
+    );
+    Some((why, remedy))
 }
 
 /// The failure for a choice that the ledger would reject, with its line if it is from a list.

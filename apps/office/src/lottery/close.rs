@@ -10,8 +10,10 @@
 use std::time::Duration;
 
 use cairn_audit::lottery::state::Proven;
+use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
+use cairn_client::remedy::Remedy;
 use cairn_client::session::Session;
 use cairn_client::sign::sign_new;
 use cairn_client::text::timestamp;
@@ -60,10 +62,10 @@ pub(super) fn expect_beacon(lottery: &Proven) -> Result<(), Failure> {
     let missing: Vec<&str> = missing.map(|c| c.institution.as_str()).collect();
     Err(Failure::failed(format!(
         "lottery {id} is closed: it has no beacon, and its seed is complete after the last contribution. The \
-         contributions of {} are missing. Each of them runs: cairn lottery contribute {id}. If one will never \
-         contribute, members void the attempt and list that contributor as absent: cairn lottery void {id}",
+         contributions of {} are missing. If one will never contribute, members void the attempt and list that \
+         contributor as absent",
         missing.join(", ")
-    ))
+    )).with_remedy(Remedy::ContributeOrVoid(id))
     .in_chinese(format!(
         "这是封闭式摇号，各参与单位都确认开摇后就会摇出。还缺：{}。",
         missing.join("、")
@@ -86,10 +88,9 @@ pub(super) async fn prove(
         wait::until(at_ms, "seconds to the close", progress).await;
         let lottery = wait::recent(session, || Proven::read(session, &id)).await?;
         if let Some(what) = why_superseded(&before.state, &lottery.state) {
-            return Err(Failure::failed(format!(
-                "lottery {id}: {what}; see: cairn lottery show {id}"
-            ))
-            .in_chinese("等待期间，这一次摇号已作废，或名单已更正。请按页面上的下一步办理。"));
+            return Err(Failure::failed(format!("lottery {id}: {what}"))
+                .because(Cause::StateOf(id))
+                .in_chinese("等待期间，这一次摇号已作废，或名单已更正。请按页面上的下一步办理。"));
         }
         if lottery.state.close_certified {
             return Ok(Closed { lottery, notes });
@@ -154,9 +155,9 @@ fn too_late(lottery: &Proven, latest: u64) -> Failure {
     Failure::failed(format!(
         "no certificate on the chain proves that contributions to lottery {id} were closed before {latest}, in \
          time before round {round}: this attempt cannot be drawn. After the time of the round, members can void \
-         the attempt with: cairn lottery void {id}. Enough nodes have to run when contributions close; on a ledger \
-         before edition 5, start cairn lottery close before that. A new lottery may need a longer beacon_margin_ms"
-    ))
+         the attempt. Enough nodes have to run when contributions close; on a ledger before edition 5, start the \
+         draw before that. A new lottery may need a longer beacon_margin_ms"
+    )).with_remedy(Remedy::VoidAttempt(id))
     .in_chinese(
         "账本不能证明确认开摇在公共随机数公布之前已经截止，这一次不能再摇。请成员机构在该期公共随机数\
          公布后作废这一次；下一次截止时，须有足够的服务器在运行。",

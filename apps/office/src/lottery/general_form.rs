@@ -2,6 +2,7 @@
 
 use cairn_audit::lottery::state::Proven;
 use cairn_client::failure::Failure;
+use cairn_client::remedy::Remedy;
 use cairn_client::session::Session;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
@@ -17,12 +18,12 @@ pub async fn refuse_hazards(
     body: &[u8],
 ) -> Result<(), Failure> {
     let malformed = |error: canonical::CanonicalError| Failure::failed(error.to_string());
-    let (effect, step) = match kind {
+    let (effect, remedy) = match kind {
         v1::EntryKind::LotteryOpen => {
             let rules = canonical::decode(body).map_err(malformed)?;
             let edition = session.checkpoint().await?.header().rules_version;
             let hazard = hazards::find(&rules, edition).into_iter().next();
-            (hazard.map(|hazard| hazard.effect), "open")
+            (hazard.map(|hazard| hazard.effect), Remedy::OpenWithoutForm)
         }
         v1::EntryKind::LotteryVoid => {
             let proposal: v1::LotteryVoid = canonical::decode(body).map_err(malformed)?;
@@ -33,16 +34,14 @@ pub async fn refuse_hazards(
             };
             let lottery = Proven::read(session, &id).await?;
             let effect = void::too_few_contributors(session, &lottery, &proposal).await?;
-            (effect, "void")
+            (effect, Remedy::VoidWithoutForm)
         }
         _ => return Ok(()),
     };
     let Some(effect) = effect else {
         return Ok(());
     };
-    let message = format!(
-        "{}; if that is intended, use cairn lottery {step} instead of a form",
-        effect.en
-    );
-    Err(Failure::failed(message).in_chinese(effect.zh))
+    Err(Failure::failed(effect.en)
+        .in_chinese(effect.zh)
+        .with_remedy(remedy))
 }

@@ -14,33 +14,6 @@ use cairn_proto::v1;
 use crate::lottery::likeness::likeness;
 use crate::lottery::told;
 
-/// Applicants have less than a day to correct the list, to object or to redeem a prize.
-pub const SHORT_PERIODS: Intent = Intent {
-    key: "SHORT_PERIODS",
-    option: "short-periods",
-};
-/// Winners choose units, and the rules do not list them.
-pub const WITHOUT_UNITS: Intent = Intent {
-    key: "WITHOUT_UNITS",
-    option: "without-units",
-};
-/// Two names in the list of units probably mean one flat.
-pub const SIMILAR_UNITS: Intent = Intent {
-    key: "SIMILAR_UNITS",
-    option: "similar-units",
-};
-/// The list has fewer units than there are prizes.
-pub const FEWER_UNITS: Intent = Intent {
-    key: "FEWER_UNITS",
-    option: "fewer-units",
-};
-
-/// Winners have to redeem their prizes, and the rules do not say where.
-pub const WITHOUT_CONTACT: Intent = Intent {
-    key: "WITHOUT_CONTACT",
-    option: "without-contact",
-};
-
 /// A part of the rules that can harm applicants.
 #[derive(Debug)]
 pub struct Hazard {
@@ -52,7 +25,7 @@ pub struct Hazard {
 
 impl Hazard {
     pub(super) fn refusal(self) -> Failure {
-        let refusal = self.intent.refusal(self.effect.en);
+        let refusal = Failure::needs(self.intent, self.effect.en);
         refusal.in_chinese(self.effect.zh)
     }
 }
@@ -63,11 +36,11 @@ pub fn find(rules: &v1::LotteryOpen, edition: u32) -> Vec<Hazard> {
         return Vec::new();
     }
     let checks = [
-        (SHORT_PERIODS, short_periods(rules)),
-        (WITHOUT_UNITS, without_units(rules, edition)),
-        (SIMILAR_UNITS, similar_units(&rules.units)),
-        (FEWER_UNITS, fewer_units(rules)),
-        (WITHOUT_CONTACT, without_contact(rules, edition)),
+        (Intent::ShortPeriods, short_periods(rules)),
+        (Intent::WithoutUnits, without_units(rules, edition)),
+        (Intent::SimilarUnits, similar_units(&rules.units)),
+        (Intent::FewerUnits, fewer_units(rules)),
+        (Intent::WithoutContact, without_contact(rules, edition)),
     ];
     let found = checks.into_iter();
     found

@@ -11,6 +11,7 @@ use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::ids::EntryKey;
 use cairn_client::progress::Progress;
+use cairn_client::remedy::Remedy;
 use cairn_client::session::{Session, rejected};
 use cairn_client::{entries, system, wait};
 use cairn_ledger::apps::lottery::places::{WaitingListWalk, is_free, list_end, reached};
@@ -169,9 +170,9 @@ async fn earlier(
         let given: Vec<String> = found.vacated.iter().map(number).collect();
         return Err(Failure::failed(format!(
             "the promotion at leaf {leaf} gave prizes to the waiting list before, those of: {}; specify only \
-             prizes that are still free. To see who got them: cairn entry get {leaf}",
+             prizes that are still free",
             given.join(", ")
-        )));
+        )).with_remedy(Remedy::ReadEntry(leaf)));
     }
     recorded(session, lottery, tier, (id, found)).await
 }

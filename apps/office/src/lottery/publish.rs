@@ -5,6 +5,7 @@
 //! own draw. An interrupted run continues with the first batch that is not certified.
 
 use cairn_audit::lottery::state::{Proven, winners};
+use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
@@ -178,9 +179,9 @@ impl Sequence for Batches<'_> {
         if state.attempt != self.attempt || state.stage() == LotteryStage::Voided {
             let (id, attempt) = (self.lottery_id, self.attempt);
             return Err(Failure::failed(format!(
-                "attempt {attempt} of lottery {id} was voided, so its results are not published; \
-                 see: cairn lottery show {id}"
+                "attempt {attempt} of lottery {id} was voided, so its results are not published"
             ))
+            .because(Cause::StateOf(id))
             .in_chinese(format!("第 {attempt} 次摇号已作废，它的结果不再公布。")));
         }
         let missing = |place: &usize| !self.is_published(&self.plan[*place], &state);

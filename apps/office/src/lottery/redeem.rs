@@ -8,6 +8,7 @@ use cairn_client::cause::Cause;
 use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::ids::EntryKey;
 use cairn_client::nodes::Backoff;
+use cairn_client::remedy::Remedy;
 use cairn_client::session::{Session, rejected};
 use cairn_client::sign::{new_draft, sign_draft};
 use cairn_client::submit::entry_id;
@@ -66,10 +67,10 @@ pub async fn open_till(
     let id: Option<[u8; 32]> = signer.and_then(|signer| signer.id[..].try_into().ok());
     let id = id.ok_or_else(|| {
         Failure::failed(format!(
-            "the key {} does not belong to a point of sale on this ledger (ROLE_NOT_ALLOWED); \
-             members can register one with: cairn author add",
+            "the key {} does not belong to a point of sale on this ledger (ROLE_NOT_ALLOWED)",
             hex::encode(shop.verifying_key().as_bytes())
         ))
+        .with_remedy(Remedy::RegisterAuthor)
     })?;
     let counter = Counter {
         chain_id: session.chain.id,

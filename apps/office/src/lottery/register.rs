@@ -11,6 +11,7 @@ use cairn_audit::lottery::state::Proven;
 use cairn_client::cause::Intent;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
+use cairn_client::remedy::Remedy;
 use cairn_client::session::Session;
 use cairn_client::sign::sign_new;
 use cairn_client::submit::in_order::{self, Sequence};
@@ -33,12 +34,6 @@ use crate::lottery::files::tag_files::{self, LotteryRef};
 use crate::lottery::files::tag_key::{self, Office};
 
 pub use super::reregister::{Differences, differences};
-
-/// The registrar creates holder keys, and can therefore redeem the prizes.
-pub(crate) const WITH_HOLDER_KEYS: Intent = Intent {
-    key: "HOLDER_KEYS_MISSING",
-    option: "with-holder-keys",
-};
 
 /// The offset of China's time from UTC.
 const BEIJING_MS: u64 = 8 * 3_600_000;
@@ -277,13 +272,13 @@ fn expect_holder_keys(
         return Ok(());
     }
     let people = many(1 + keyless.count() as u64, "applicant");
-    Err(WITH_HOLDER_KEYS.refusal(format!(
+    Err(Failure::needs(Intent::WithHolderKeys, format!(
         "{}: winners redeem their prizes with a holder key, and the list has no key for {people}, first in line {}. \
-         Nothing was registered. Pass the applicants' own keys with --holder-key-column. The registrar can create \
+         Nothing was registered. Specify the column with the applicants' own keys. The registrar can create \
          the missing keys instead, but can then redeem those prizes, too",
         what.applicants.name(),
         cohort.line(first)
-    )))
+    )).with_remedy(Remedy::SpecifyHolderKeyColumn))
 }
 
 /// Whether an earlier run has created holder keys. Later runs with its receipts then create them, too.

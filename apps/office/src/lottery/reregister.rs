@@ -12,6 +12,7 @@ use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
 use cairn_client::progress::Progress;
+use cairn_client::remedy::Remedy;
 use cairn_client::session::Session;
 use cairn_client::text::{count, many};
 use cairn_ledger::apps::lottery::roster::Row;
@@ -139,8 +140,8 @@ fn read_receipts(path: &Path, lottery_id: &Hash, rows: usize) -> Result<Vec<Rece
     match is_complete && receipts.len() >= rows {
         true => Ok(receipts),
         false => Err(Failure::failed(format!(
-            "{}: secret receipts of registered rows are missing; use the complete file from the last run of cairn \
-             lottery register",
+            "{}: secret receipts of registered rows are missing; use the complete file from the last \
+             registration",
             path.display()
         )).in_chinese("凭证文件里缺少一些已登记的人。请从备份恢复完整的文件。")),
     }
@@ -346,27 +347,19 @@ impl Matched {
     }
 }
 
-/// The failure that names all rows that the list contradicts, and the command that removes them.
+/// The failure that names all rows that the list contradicts, and the remedy that removes them.
 fn contradicted(list: &Corrected<'_>, earlier: &Earlier<'_>, findings: &Findings<'_>) -> Failure {
-    let number = |found: &Finding| {
-        let number = number_of(earlier.roster.lottery, found.serial?);
-        Some(number.to_string())
-    };
-    let numbers: Vec<String> = findings.listed.iter().filter_map(number).collect();
-    let numbers = match findings.count > MAX_SHOWN {
-        true => "NUMBERS".to_owned(),
-        false => numbers.join(","),
-    };
+    let number = |found: &Finding| Some(number_of(earlier.roster.lottery, found.serial?));
+    let numbers =
+        (findings.count <= MAX_SHOWN).then(|| findings.listed.iter().filter_map(number).collect());
     Failure::failed(format!(
         "{}: the list contradicts {} of lottery {id}, and nothing was submitted:\n{}\n\
-         Correct the list; or, if the list is right, have the notary remove these rows first, with: \
-         cairn lottery correct {id} --remove {} --notary-key KEY --document FILE --out DRAFT",
+         Correct the list; or, if the list is right, have the notary remove these rows first",
         list.applicants.name(),
         many(findings.count as u64, "row"),
         findings.describe(),
-        numbers,
         id = earlier.lottery_id,
-    )).in_chinese(format!("这份名单与已登记的内容有 {} 处不一致，没有提交任何内容。请更正名单；如果名单没有错，请公证处先移除这些编号。\n{}", findings.count, findings.in_chinese()))
+    )).with_remedy(Remedy::RemoveRows { lottery: *earlier.lottery_id, numbers }).in_chinese(format!("这份名单与已登记的内容有 {} 处不一致，没有提交任何内容。请更正名单；如果名单没有错，请公证处先移除这些编号。\n{}", findings.count, findings.in_chinese()))
     .with_bad_lines(findings.all.clone().showing(MAX_SHOWN))
 }
 
@@ -467,7 +460,8 @@ mod tests {
                 },
                 receipts: &self.receipts,
             };
-            let matched = Matched::of(&list, &earlier).map_err(|failure| failure.to_string())?;
+            let matched = Matched::of(&list, &earlier)
+                .map_err(|failure| format!("{failure}\n{:?}", failure.remedies()))?;
             let Continued { cohort, tags } = matched.arranged(&list, &earlier);
             // Registered rows are as they were, and each tag is of the person at its place.
             for (serial, row) in self.rows.iter().enumerate() {
@@ -492,7 +486,7 @@ mod tests {
     }
 
     #[test]
-    fn a_list_that_contradicts_a_row_is_rejected_with_the_command_that_removes_it() {
+    fn a_list_that_contradicts_a_row_is_rejected_with_the_rows_to_remove() {
         let roster = Roster::of(&[("a", 0), ("b", 0), ("c", 1)], &[0]);
         let error = roster.continued("id,tier\nb,south\nd,north\n", &[]);
         let error = error.unwrap_err();
@@ -500,7 +494,7 @@ mod tests {
             "a.csv: the list contradicts 2 rows of lottery 0909",
             "\n  line 2, number 2: changed: the row is in tier \"north\", the list says \"south\"\n",
             "\n  number 3: this person takes part, but is not in the list\n",
-            "--remove 2,3 --notary-key",
+            "numbers: Some([2, 3])",
         ] {
             assert!(error.contains(expected), "{expected}: {error}");
         }

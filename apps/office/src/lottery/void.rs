@@ -19,12 +19,6 @@ use cairn_proto::v1;
 
 use crate::lottery::queries::list;
 
-/// Without the absentees, too few institutions contribute to a closed lottery.
-pub(crate) const TOO_FEW_CONTRIBUTORS: Intent = Intent {
-    key: "TOO_FEW_CONTRIBUTORS",
-    option: "too-few-contributors",
-};
-
 /// Why an attempt ends.
 #[derive(Debug)]
 pub struct Void {
@@ -60,7 +54,7 @@ pub async fn proposal(
     if !what.too_few_contributors
         && let Some(effect) = too_few_contributors(session, &lottery, &void).await?
     {
-        let refusal = TOO_FEW_CONTRIBUTORS.refusal(effect.en);
+        let refusal = Failure::needs(Intent::TooFewContributors, effect.en);
         return Err(refusal.in_chinese(effect.zh));
     }
     Ok((lottery, void))

@@ -7,6 +7,7 @@ use std::path::PathBuf;
 
 use cairn_client::failure::Failure;
 use cairn_client::json::words::role_word;
+use cairn_client::remedy::Remedy;
 use cairn_ledger::apps::spelling::name as spelling;
 use cairn_ledger::chain::Chain;
 use cairn_proto::v1;
@@ -61,15 +62,18 @@ pub fn compare(
         && problems.is_empty()
     {
         return Err(Failure::usage(format!(
-            "--accept {}: the genesis has no such additional key under your name; correct the key, or omit the flag",
+            "the accepted key {} is not an additional key under your name in the genesis; correct the key, or omit it",
             hex::encode(unused)
         )));
     }
     others.retain(|(key, _)| accepted.iter().all(|it| it != key));
-    problems.extend(others.iter().map(|(key, whose)| {
-        let key = hex::encode(key);
-        format!("{whose} is not on your card. Only if you hold that key, add --accept {key}")
-    }));
+    problems.extend(
+        others
+            .iter()
+            .map(|(_, whose)| format!("{whose} is not on your card")),
+    );
+    let keys = Vec::from_iter(others.iter().map(|(key, _)| hex::encode(key)));
+    let remedy = (!keys.is_empty()).then_some(Remedy::AcceptKeys(keys));
     match problems.is_empty() {
         true => Ok(matches),
         false => Err(Failure::invalid_proof(format!(
@@ -77,7 +81,7 @@ pub fn compare(
              Do not start a node with this genesis. Notify the other institutions, and send your card again to the \
              institution that created the genesis",
             problems.join("\n  ")
-        ))),
+        )).with_remedy(remedy)),
     }
 }
 

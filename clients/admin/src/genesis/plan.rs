@@ -285,8 +285,8 @@ impl NamedAuthor {
         match &meant[..] {
             [only] => Ok(only.public_key.clone()),
             [] => Err(format!(
-                "no author \"{name}\" has a suitable role. To add authors to a card, use cairn member init \
-                 --author. Suitable authors: [{}]",
+                "no author \"{name}\" has a suitable role. A member's card can list further authors. \
+                 Suitable authors: [{}]",
                 Vec::from_iter(possible.map(label)).join(", ")
             )),
             _ => Err(format!(

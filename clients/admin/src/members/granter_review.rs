@@ -293,7 +293,7 @@ impl<'a> Count<'a> {
                 return Bilingual::new(
                     format!("办法：改用第 {EDITION} 版规则，由现有成员机构担任授权单位。"),
                     format!(
-                        "To fix this, upgrade to edition {EDITION} (cairn rules propose), in which the present \
+                        "To fix this, upgrade to edition {EDITION}, in which the present \
                          members' offices are the granters."
                     ),
                 );
@@ -315,9 +315,9 @@ impl<'a> Count<'a> {
                 named.join("、")
             ),
             format!(
-                "To fix this, do not revoke the author. Run cairn author rotate instead, with a new key that a \
-                 present member keeps.\n\
-                 That command also restores a revoked author:\n{}",
+                "To fix this, do not revoke the author. Rotate its key instead, to a new key that a \
+             present member keeps.\n\
+             A rotation also restores a revoked author:\n{}",
                 named.join("\n")
             ),
         )

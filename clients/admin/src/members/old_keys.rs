@@ -143,7 +143,7 @@ async fn of_office(
         ),
         format!(
             "the old office key of {name} cannot change members, but still records entries in that institution's \
-             name{en}, and keeps its parts in lotteries; to revoke the key, run: cairn author revoke {id}"
+             name{en}, and keeps its parts in lotteries; to end that, revoke the author {id}"
         ),
     )))
 }
@@ -167,7 +167,7 @@ async fn of_revocation(
             ),
             format!(
                 "this is the office key of member {raft_id}, {institution}. The member's node keeps running, but \
-                 the member cannot sign a change until cairn author rotate gives it a new key. Changes still need \
+                 the member cannot sign a change until a rotation gives it a new key. Changes still need \
                  as many signatures as before"
             ),
         )

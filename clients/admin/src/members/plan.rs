@@ -119,7 +119,7 @@ impl Rotate {
             } else {
                 format!(
                     "several members are called \"{name}\", and the card's other keys do not distinguish them. \
-                     Specify the member's number in a plan for cairn member propose:{}",
+                     Specify the member's number in a plan:{}",
                     selection::listed(named)
                 )
             };

@@ -3,6 +3,7 @@
 
 use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::language::Bilingual;
+use cairn_client::remedy::Remedy;
 use cairn_client::session::Session;
 use cairn_client::sign::sign_new;
 use cairn_client::submit::reject_reason;
@@ -72,7 +73,7 @@ async fn end(
     let Some(next) = current(session, &members).await? else {
         return Err(Failure::not_found(
             "no change of members is prepared in the certified blocks. If the draft is still waiting for \
-             signatures, cairn inbox list shows it. To undo a change that has taken effect, propose another change",
+             signatures, it is in the inbox. To undo a change that has taken effect, propose another change",
         ));
     };
     let changes = differences(&members, &next);
@@ -166,6 +167,6 @@ async fn ended_by_other(
 
 fn refusal(reason: RejectReason, what: &str) -> Failure {
     let reason = reject_reason(reason).to_owned();
-    let message = format!("{what} ({reason}); see: cairn member list");
-    Failure::refused(reason, message)
+    let message = format!("{what} ({reason})");
+    Failure::refused(reason, message).with_remedy(Remedy::ListMembers)
 }

@@ -10,9 +10,9 @@ use std::path::Path;
 use bytes::Bytes;
 use cairn_client::cause::Intent;
 use cairn_client::failure::Failure;
+use cairn_client::remedy::Remedy;
 use cairn_client::session::{Session, ledger_client};
 use cairn_client::submit::reject_reason;
-use cairn_files::shell::quoted_path;
 use cairn_ledger::edition::PREPARED_MEMBERS;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::runtime::signers;
@@ -21,12 +21,6 @@ use cairn_proto::v1::{self, EntryKind};
 use super::old_keys::history;
 use super::{Change, Edits, in_force, next, prepared};
 use crate::card;
-
-/// Removing a member before the others have all of its certificates.
-const LEAVE_CERTIFICATES: Intent = Intent {
-    key: "CERTIFICATES_NOT_COMPARED",
-    option: "leave-certificates",
-};
 
 /// Whether a change is only prepared, and takes effect when an office activates it.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -89,13 +83,10 @@ pub async fn proposal(
             Ok((EntryKind::AuthorRekey, canonical::encode(rekey)))
         }
         [(card, rekey), ..] => Err(Failure::failed(format!(
-            "{} has a new office key, which needs a separate change. First run\n  cairn author rotate {} --author \
-             {}\n\
-             and have that change recorded. Then run this command again for the other changes",
-            card.display(),
-            quoted_path(card),
-            hex::encode(&rekey.author),
-        ))),
+            "{} has a new office key, which needs a separate change. Have that change recorded first, and then \
+             propose the other changes again",
+card.display(),
+)).with_remedy(Remedy::RotateAuthor { card: card.to_path_buf(), author: hex::encode(&rekey.author) })),
     }
 }
 
@@ -134,12 +125,18 @@ pub async fn expect_compared(
         .ask_several("checking the exchange of certificates", ask)
         .await?
         .concat();
-    match leaving.iter().find(|member| uncompared.contains(&member.raft_id)) {
-        Some(member) => Err(LEAVE_CERTIFICATES.refusal(format!(
-            "no draft was written: the nodes are still comparing their certificates with member {}, {}, which may \
+    match leaving
+        .iter()
+        .find(|member| uncompared.contains(&member.raft_id))
+    {
+        Some(member) => Err(Failure::needs(
+            Intent::LeaveCertificates,
+            format!(
+                "no draft was written: the nodes are still comparing their certificates with member {}, {}, which may \
              hold the only proof of an entry's earliest date. Try again later",
-            member.raft_id, member.institution
-        ))),
+                member.raft_id, member.institution
+            ),
+        )),
         None => Ok(()),
     }
 }
@@ -162,11 +159,12 @@ fn expect_newcomers(
         });
         if let Some(member) = same {
             return Err(Failure::failed(format!(
-                "{} is the card of member {}, {}, which is a member already; see: cairn member list",
+                "{} is the card of member {}, {}, which is a member already",
                 path.display(),
                 member.raft_id,
                 member.institution
-            )));
+            ))
+            .with_remedy(Remedy::ListMembers));
         }
         let is_same_node = |member: &v1::Member| member.cosign_key == newcomer.cosign_key;
         if let Some(former) = history(session, current).find(is_same_node) {
@@ -175,13 +173,12 @@ fn expect_newcomers(
                 reason,
                 format!(
                     "{} has the node keys that member {}, {}, has used before ({reason}). To return, an institution needs \
-                 new node keys and an empty data directory. It creates the new card with: cairn member rekey {} --out new",
+                 new node keys and an empty data directory",
                     path.display(),
                     former.raft_id,
-                    former.institution,
-                    quoted_path(path)
+                    former.institution
                 ),
-            ));
+            ).with_remedy(Remedy::RekeyMember(path.to_path_buf())));
         }
     }
     Ok(())
@@ -201,9 +198,9 @@ async fn expect_unprepared(
     };
     let prepared = prepared::current(session, current).await?;
     if prepared.is_some_and(|prepared| without_numbers(&prepared) == without_numbers(next)) {
-        return Err(Failure::failed(
-            "this change is prepared already. Once the new nodes have caught up, run: cairn member activate",
-        ));
+        return Err(
+            Failure::failed("this change is prepared already").with_remedy(Remedy::ActivateChange)
+        );
     }
     Ok(())
 }
@@ -249,9 +246,9 @@ async fn rotate(
     if *set == before && rekey.is_none() {
         return Err(Failure::failed(format!(
             "{} has no key that is new to the ledger: this rotation is recorded already, or the card has former \
-             keys, which cannot be used again. Create new keys with cairn member rekey",
+             keys, which cannot be used again",
             card.display()
-        )));
+        )).with_remedy(Remedy::RekeyMember(card.to_path_buf())));
     }
     Ok(rekey)
 }

@@ -18,12 +18,6 @@ use futures::future::join_all;
 use super::recovery::ANSWERS_WITHIN;
 use super::{granter_review, in_force};
 
-/// Signing a restart that drops certified blocks which a member's node still has.
-const LEAVE_NEWER: Intent = Intent {
-    key: "DROPS_BLOCKS",
-    option: "leave-newer",
-};
-
 /// What one node shows.
 #[derive(Debug)]
 pub struct AtNode {
@@ -141,11 +135,14 @@ pub fn check_dropped(node: &str, recoverable: u64, leave_newer: bool) -> Result<
     if recoverable == 0 || leave_newer {
         return Ok(());
     }
-    Err(LEAVE_NEWER.refusal(format!(
-        "not signed: the disaster recovery would drop {} that {node} has. To keep that history, draft the disaster \
+    Err(Failure::needs(
+        Intent::LeaveNewer,
+        format!(
+            "not signed: the disaster recovery would drop {} that {node} has. To keep that history, draft the disaster \
          recovery again with that node",
-        many(recoverable, "certified block")
-    )))
+            many(recoverable, "certified block")
+        ),
+    ))
 }
 
 /// Fails if a signature of this key would make the restart invalid.

@@ -2,6 +2,7 @@
 
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
+use cairn_client::remedy::Remedy;
 use cairn_client::session::{Session, code_client, rejected};
 use cairn_client::text::{ledger_time, timestamp};
 use cairn_client::{age, system};
@@ -95,8 +96,7 @@ async fn check_authority(session: &Session, id: &Hash) -> Result<(), Failure> {
         Some(author) if author.role() == v1::Role::Authority => return Ok(()),
         Some(v1::Author { name, .. }) => (
             format!(
-                "{id} is {name}, which is not an authority that issues health codes, and so has no list of acts; \
-                 cairn entry list shows the author of every entry"
+                "{id} is {name}, which is not an authority that issues health codes, and so has no list of acts"
             ),
             format!("{name}不是发码部门，没有发码和赋码的记录。"),
         ),
@@ -116,7 +116,9 @@ async fn check_authority(session: &Session, id: &Hash) -> Result<(), Failure> {
             (english, format!("{id} 不是任何发码部门的 ID，请核对。"))
         }
     };
-    Err(Failure::not_found(english).in_chinese(chinese))
+    Err(Failure::not_found(english)
+        .in_chinese(chinese)
+        .with_remedy(Remedy::ListEntries))
 }
 
 /// Fetches the part that begins at `from_ms`, with its checkpoint if it is the last.

@@ -13,6 +13,7 @@ use bytes::Bytes;
 use cairn_client::authors::AuthorNames;
 use cairn_client::failure::Failure;
 use cairn_client::file;
+use cairn_client::remedy::Remedy;
 use cairn_client::session::{rejected, uncertified};
 use cairn_ledger::apps::lottery::facts::LotteryFacts;
 use cairn_ledger::apps::lottery::others::{self, OtherDraws};
@@ -141,9 +142,9 @@ pub fn read(pinned: &Hash, path: &Path) -> Result<(Chain, Record), Failure> {
 fn decode(pinned: &Hash, bytes: &[u8]) -> Result<(Chain, v1::LotteryFile), Failure> {
     let message = bytes.strip_prefix(MAGIC).ok_or_else(|| {
         Failure::failed(
-            "this is not a record of a lottery: it does not begin with the line cairn-lottery-v1; \
-             use a file from cairn lottery export",
+            "this is not a record of a lottery: it does not begin with the line cairn-lottery-v1",
         )
+        .with_remedy(Remedy::ExportLottery)
     })?;
     let file: v1::LotteryFile = canonical::decode_file(message).map_err(|error| {
         Failure::invalid_proof(format!("the record is incomplete or was edited: {error}"))

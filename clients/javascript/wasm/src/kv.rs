@@ -9,9 +9,11 @@ use cairn_ledger::engine::own_values::{self, Location};
 use cairn_ledger::verify;
 use cairn_proto::schema::Described as _;
 use cairn_proto::v1;
+use cairn_writes::Intent;
 use prost::Message as _;
 use wasm_bindgen::prelude::*;
 
+use crate::intents;
 use crate::ledger::{Known, refused};
 use crate::{Answer, id, key};
 
@@ -25,7 +27,7 @@ pub fn check_name(name: &str) -> Result<(), JsError> {
 #[wasm_bindgen(js_name = checkAuthor)]
 pub fn check_author(is_revoked: bool, allow_revoked: bool) -> Result<(), JsError> {
     kv::check_author(is_revoked, allow_revoked).map_err(|(reason, message)| {
-        refused((reason, format!("{message}: pass {{ allowRevoked: true }}")))
+        refused((reason, message + &intents::advice(Intent::RevokedAuthor)))
     })
 }
 

@@ -8,6 +8,7 @@
 //! - `kv`: reads of one name. `latest`: the latest versions of many names. `listing`: all values of one author.
 //! - `put`: one call that puts values. `rotation`: idempotency keys after a change of the signing key.
 //! - `log`: pages of entries. `watch`: the changes of one author's register.
+//! - `intents`: the options that override a refusal.
 //! - `indexes`: how many indexes a listing or a watch needs.
 //! - `offline`: hashes, signed entries as files, and proofs.
 //! - `passes`: creates passes, and verifies them as a gate does.
@@ -16,6 +17,7 @@
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
 mod indexes;
+mod intents;
 mod kv;
 mod latest;
 mod ledger;

@@ -4,7 +4,7 @@ use cairn_json::log::{self, LogReader};
 use cairn_json::newer;
 use cairn_ledger::verify::{self, VerifiedEntry};
 use cairn_proto::v1;
-use serde_json::{Value, json};
+use serde_json::json;
 use wasm_bindgen::prelude::*;
 
 use crate::Answer;

@@ -3,18 +3,20 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use cairn_ledger::apps::kv::Put;
 use cairn_ledger::apps::kv::decide::Write;
-use cairn_ledger::apps::kv::{LEDGER_CANNOT_ERASE, Put};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::verify::{self, VerifiedValue};
+use cairn_writes::Intent;
 use cairn_writes::{
     Freshness, Goal, Mode, Options, PutError, Report, Request, Response, StopCause, Stopped,
-    Ticket, Verdict, Written,
+    Ticket, Verdict,
 };
 use ed25519_dalek::SigningKey;
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::*;
 
+use crate::intents;
 use crate::latest::LatestValues;
 use crate::ledger::Known;
 use crate::offline::draft;
@@ -367,12 +369,11 @@ fn describe(error: PutError) -> (&'static str, &'static str, String) {
         PutError::NotSigned(error) => ("Usage", "", error.message),
         PutError::Undecided(message) => ("Unknown", "", message),
         PutError::Refused { reason, message } => {
-            let advice = match reason {
-                LEDGER_CANNOT_ERASE => "; if that is intended, pass { allowUnerasable: true }",
-                "NAME_GUESSABLE" => "; if that is intended, pass { allowGuessable: true }",
-                "NAME_CONFUSABLE" => "; if that is intended, pass { allowConfusable: true }",
-                "APPROVAL_MISSING" => "; draftTransaction creates the draft",
-                _ => "",
+            let advice = match (Intent::of_put(reason), reason) {
+                (Some(intent), _) => intents::advice(intent),
+                (None, "APPROVAL_MISSING") => "; draftTransaction creates the draft".to_owned(),
+                (None, "VALUE_RESTRICTED") => ": pass ifVersion".to_owned(),
+                (None, _) => String::new(),
             };
             ("Refused", reason, format!("{message} ({reason}){advice}"))
         }

@@ -391,7 +391,7 @@ mod tests {
         for kind in kinds::all() {
             let form = blank(kind);
             if kind.kind == v1::EntryKind::Transaction {
-                assert!(read(&form).unwrap_err().contains("cairn kv put"));
+                assert!(read(&form).unwrap_err().contains("with a put"));
                 continue;
             }
             if kind.kind == v1::EntryKind::MandateGrant {

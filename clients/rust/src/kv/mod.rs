@@ -43,6 +43,7 @@ pub use watch::{Watch, WatchOptions, watch};
 use crate::cause_key::{OLD_ANSWER, WRONG_ANSWER};
 use crate::failure::Failure;
 use crate::nodes::{Backoff, CallError, Link};
+use crate::remedy::Remedy;
 use crate::session::{MinTreeSize, Session, false_proof};
 
 /// The proof of the versions of a name.
@@ -125,9 +126,8 @@ async fn id_of(session: &Session, key: &Hash) -> Result<Hash, Failure> {
     let owner: Option<v1::AuthorKey> = session.map_message(KEY_NAMESPACE, &key.0).await?;
     let id = owner.and_then(|owner| Hash::from_slice(&owner.author));
     id.ok_or_else(|| {
-        Failure::not_found(format!(
-            "{key} is neither the id nor a key of an author; see them with: cairn author list"
-        ))
+        Failure::not_found(format!("{key} is neither the id nor a key of an author"))
+            .with_remedy(Remedy::ListAuthors)
     })
 }
 

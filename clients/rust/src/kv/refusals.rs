@@ -10,34 +10,11 @@ use cairn_writes::{PutError, Report};
 use crate::cause::{Cause, Intent};
 use crate::cause_key::UNDECIDED;
 use crate::failure::Failure;
+use crate::remedy::Remedy;
 use crate::session::Session;
 use crate::submit::reject_reason;
 use crate::system;
 use crate::text::timestamp;
-
-/// Creating a name that looks like an existing one.
-const CONFUSABLE: Intent = Intent {
-    key: "NAME_CONFUSABLE",
-    option: "allow-confusable",
-};
-
-/// Creating a restricted name that contains personal data.
-const GUESSABLE: Intent = Intent {
-    key: kv::guessable::NAME_GUESSABLE,
-    option: "allow-guessable",
-};
-
-/// Reading the values of an author whose key is revoked.
-const REVOKED: Intent = Intent {
-    key: "AUTHOR_REVOKED",
-    option: "allow-revoked",
-};
-
-/// Putting a restricted value on a ledger that can never erase it.
-const UNERASABLE: Intent = Intent {
-    key: kv::LEDGER_CANNOT_ERASE,
-    option: "allow-unerasable",
-};
 
 /// Fails if a value was refused. `report` has the outcomes of `writes`.
 pub fn check_report(writes: &[Write], report: &Report) -> Result<(), Failure> {
@@ -46,7 +23,8 @@ pub fn check_report(writes: &[Write], report: &Report) -> Result<(), Failure> {
     };
     let failure = refused(refusal.reason, refusal.message);
     Err(match refusal.outcome {
-        Outcome::Confusable => failure.because(Cause::NeedsIntent(CONFUSABLE)),
+        Outcome::Confusable => failure.because(Cause::NeedsIntent(Intent::Confusable)),
+        Outcome::Restricted => failure.with_remedy(Remedy::SpecifyVersion),
         Outcome::Conflicting => failure.because(Cause::Conflict(refusal.names)),
         _ => failure,
     })
@@ -74,20 +52,19 @@ impl Failure {
 /// Fails if the author's key is revoked, unless the caller has asked for such values.
 pub fn check_author(is_revoked: bool, allow_revoked: bool) -> Result<(), Failure> {
     kv::check_author(is_revoked, allow_revoked).map_err(|(reason, message)| {
-        refused(reject_reason(reason), message).because(Cause::NeedsIntent(REVOKED))
+        refused(reject_reason(reason), message).because(Cause::NeedsIntent(Intent::RevokedAuthor))
     })
 }
 
 pub(super) fn put_failure(error: PutError) -> Failure {
     match error {
         PutError::Invalid(message) => Failure::usage(message),
-        PutError::Refused { reason, message } if reason == UNERASABLE.key => {
-            refused(reason, message).because(Cause::NeedsIntent(UNERASABLE))
+        PutError::Refused { reason, message } => {
+            let intent = Intent::of_put(reason).map(Cause::NeedsIntent);
+            intent
+                .into_iter()
+                .fold(refused(reason, message), Failure::because)
         }
-        PutError::Refused { reason, message } if reason == GUESSABLE.key => {
-            refused(reason, message).because(Cause::NeedsIntent(GUESSABLE))
-        }
-        PutError::Refused { reason, message } => refused(reason, message),
         PutError::NotSigned(error) => error.into(),
         PutError::Undecided(message) => Failure::unknown(message).with_named_key(UNDECIDED),
     }

@@ -17,6 +17,7 @@ use tonic::transport::{Certificate, ClientTlsConfig, Endpoint, Identity};
 use crate::cause::Cause;
 use crate::failure::Failure;
 use crate::nodes::attempts::error_message;
+use crate::remedy::Remedy;
 use crate::settings::{REPLICA, Settings, Tls};
 
 /// Timeout for a connection; after it, the next node is tried.
@@ -136,8 +137,9 @@ fn tls_required(named: &str) -> Failure {
     let address = named.rsplit("://").next().unwrap_or(named);
     Failure::usage(format!(
         "a CA certificate is for TLS, but the address {named} is without TLS; write \
-         https://{address}, or omit the CA certificate (in the CLI, --ca or CAIRN_CA)"
+         https://{address}, or omit the CA certificate"
     ))
+    .with_remedy(Remedy::OmitAuthority)
 }
 
 /// Converts the address of a node to a URL: `HOST:PORT`, `http://HOST:PORT`, `https://HOST[:PORT]`,

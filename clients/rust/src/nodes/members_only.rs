@@ -28,7 +28,7 @@ const HAS_RESPONDED: &str = "a read replica has responded at this address";
 #[derive(Debug, Clone)]
 pub(crate) struct MemberChannel {
     pub channel: Channel,
-    /// The number of its member. Nodes of earlier releases do not say it.
+    /// The number of its member.
     pub member: Option<u64>,
 }
 

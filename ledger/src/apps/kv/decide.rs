@@ -149,7 +149,7 @@ impl Outcome {
         if self == Outcome::Restricted {
             return format!(
                 "nothing was put, because a public value can never be erased: {named}; to publish a value under \
-                 such a name, pass its latest version as if_version (for one name in the CLI: --if-version)"
+                 such a name, specify its latest version as the one that the value replaces"
             );
         }
         if self == Outcome::Confusable {

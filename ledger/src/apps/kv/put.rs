@@ -126,7 +126,7 @@ fn check_feature(feature: Feature, name: &str, edition: u32) -> Result<(), (Reje
     }
     let message = format!(
         "{name} need edition {} of the rules, and the ledger uses edition {edition}; \
-         its members switch with: cairn rules propose",
+         its members have to upgrade it",
         feature.first_edition()
     );
     Err((RejectReason::EditionTooEarly, message))

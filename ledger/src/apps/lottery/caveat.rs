@@ -41,9 +41,9 @@ caveats! {
     OneInstitution, "one-institution",
         "that the only contributing institution did not choose the result: it could do so alone";
     OtherRanks, "other-ranks",
-        "that everybody else's rank is right (cairn lottery recompute shows that)";
+        "that everybody else's rank is right";
     Annulled, "annulled",
-        "that no objection against the whole draw was upheld (cairn lottery show says so)";
+        "that no objection against the whole draw was upheld";
     NoticePublished, "notice-published",
         "that the office published the names on the list in that time";
     Callers, "callers", "who called the digits: the notary recorded it";
@@ -54,7 +54,7 @@ caveats! {
         "that no chosen unit was replaced: proofs of lotteries opened before edition 5 show only the \
          last one";
     OtherDrawsUnknown, "other-draws-unknown",
-        "that the organiser has no other draw that is not certified (cairn lottery list shows them)";
+        "that the organiser has no other draw that is not certified";
     OtherDraws, "other-draws",
         "that this is the only draw for its event: the organiser has others that ran at the same time \
          or are not certified";

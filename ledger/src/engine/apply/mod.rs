@@ -66,7 +66,7 @@ pub enum ApplyError {
     Restart(String),
     /// Members certified another block than the one that this node computed.
     #[error(
-        "members certified {certified} at height {height}, this node computed {computed}: stop, keep the data, and compare nodes with: cairn audit replay"
+        "members certified {certified} at height {height}, this node computed {computed}: stop, keep the data, and compare the nodes by replaying the ledger"
     )]
     CertifiedOtherwise {
         /// The height of the block.

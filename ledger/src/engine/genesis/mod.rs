@@ -36,7 +36,7 @@ const MIN_ENTRY_BYTES: u32 = 4 << 10;
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum GenesisError {
     /// The bytes are no canonical `Genesis`.
-    #[error("the genesis is not canonical: {0}; create one with: cairn genesis new")]
+    #[error("the genesis is not canonical: {0}; the file is damaged, or is no genesis")]
     NotCanonical(#[from] CanonicalError),
     /// The genesis is too large for an answer of a node.
     #[error("the genesis has {0} bytes, and {MAX_GENESIS_BYTES} are the most: list fewer authors")]

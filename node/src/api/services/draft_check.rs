@@ -95,7 +95,7 @@ impl DraftCheck {
                 outdated::on_ledger(&self.chain, &applied, tree_size, &draft)
             },
         );
-        found.ok_or_else(errors::index_not_ready)
+        found.ok_or_else(cairn_reads::errors::index_not_ready)
     }
 
     fn refuse(&self, entry: &Admitted, reason: &str, message: String) -> Result<(), Status> {

@@ -22,7 +22,7 @@ use prost::Message as _;
 use prost_types::field_descriptor_proto::{Label, Type};
 use prost_types::{DescriptorProto, FieldDescriptorProto, FileDescriptorSet};
 
-use super::{equivocations, ledger};
+use super::equivocations;
 use crate::api::limits::MAX_REQUEST;
 use crate::replica::source::MAX_PART_BYTES;
 use crate::replica::step::PART_BYTES;

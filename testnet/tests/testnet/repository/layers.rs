@@ -140,6 +140,35 @@ fn the_node_and_the_monitor_depend_on_nothing_in_apps() {
 }
 
 #[test]
+fn applications_and_libraries_depend_on_nothing_in_tools() {
+    let tools = format!("({}", root().join("tools/").display());
+    let uses_tools = |selection: &str| {
+        let used = libraries(&format!("--edges=normal,build {selection}"));
+        used.iter().any(|library| library.contains(&tools))
+    };
+    assert!(uses_tools("-p cairn-tools"));
+    assert!(!uses_tools(
+        "-p cairn-desk -p cairn-python -p cairn-javascript"
+    ));
+}
+
+#[test]
+fn the_desks_workflows_read_no_form_and_render_no_html() {
+    let files = rust_files("apps/desk", "src/workflows");
+    assert!(files.len() > 20);
+    for file in files {
+        let source = read(&file);
+        for name in ["maud", "axum", "&Form", "crate::pages"] {
+            assert!(
+                !source.contains(name),
+                "{}: {name} belongs in pages/",
+                file.display()
+            );
+        }
+    }
+}
+
+#[test]
 fn sources_are_read_to_their_end() {
     let source = "use crate::a;\n\n#[cfg(test)]\n#[allow(x)]\nmod tests {\n    use crate::b;\n}\n\n\
                   impl A {\n    #[cfg(test)]\n    const ALL: u8 = crate::c::ALL;\n\n    \

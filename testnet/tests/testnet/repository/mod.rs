@@ -6,6 +6,7 @@ mod granters;
 mod layers;
 mod layout;
 mod references;
+mod remedies;
 mod statics;
 mod terms;
 mod visibility;

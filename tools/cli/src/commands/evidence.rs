@@ -8,7 +8,7 @@ use cairn_client::ids::{EntryKey, parse_hash};
 use cairn_client::json::map::MapFacts;
 use cairn_client::json::proof::Facts;
 use cairn_client::session::{self, Session};
-use cairn_client::{authors, json, key_file, proofs, system};
+use cairn_client::{authors, key_file, proofs, system};
 use cairn_ledger::apps::evidence::NAMESPACE;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::encoding::{canonical, visible};

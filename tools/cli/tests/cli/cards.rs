@@ -257,7 +257,7 @@ fn another_key_under_the_name_fails_unless_it_is_accepted_or_on_a_second_card() 
     let file = scene.path("made.bin");
     let args = ["genesis", "show", &file, "--card", &own_card];
     assert!(
-        fails(&[&args[..], &["--accept", &key]].concat(), 2).contains("no such additional key")
+        fails(&[&args[..], &["--accept", &key]].concat(), 2).contains("is not an additional key")
     );
 
     init(&scene, "second", "government", &[]);

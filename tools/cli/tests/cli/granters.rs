@@ -14,7 +14,7 @@ use crate::scene::Scene;
 use crate::values::assert_in_order;
 
 const EDITION_9: &str = "To fix this, upgrade to edition 9";
-const REKEY: &str = "To fix this, do not revoke the author. Run cairn author rotate";
+const REKEY: &str = "To fix this, do not revoke the author. Rotate its key instead";
 
 /// A ledger whose four offices grant. They follow the members from edition 9 on if three are `required`.
 pub fn founded(rules_version: u32, required: u32) -> Ledger {

@@ -27,7 +27,7 @@ use crate::ui::form::Form;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, fact, notice};
 use crate::workflows::codes::appellants;
-use crate::workflows::codes::tasks::{self, NewStatus};
+use crate::workflows::codes::tasks::{self};
 use crate::workflows::codes::watch::{Work, contested, has_lapsed, uncorrected};
 
 /// The corrections that this authority has to order, each with its person if that is known.

@@ -21,7 +21,7 @@ use crate::error::DeskError;
 use crate::ui::form::Form;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, fact, notice, time, untrusted};
-use crate::workflows::codes::tasks::{self, NewStatus};
+use crate::workflows::codes::tasks::{self};
 use crate::workflows::codes::watch::Work;
 
 /// People who need the same order at the same time.

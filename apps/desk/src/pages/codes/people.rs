@@ -1,13 +1,10 @@
 //! Names people for reviews and tasks. The ledger has only their codes.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io;
 
 use cairn_client::{system, terms};
 use cairn_ledger::hash;
-use cairn_lists::csv_writer::CsvWriter;
 use cairn_lists::table::{ListSource, Reading, Table};
-use cairn_office::code::codes_file::Listed;
 use cairn_office::code::list_checks::Conflict;
 use cairn_office::code::order::overlap::Term;
 use cairn_office::code::people_list::names;

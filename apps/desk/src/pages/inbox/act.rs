@@ -9,8 +9,6 @@ use cairn_client::session::Session;
 use cairn_client::submit::is_checked;
 use cairn_client::{clock, drafts};
 use cairn_keys::Purpose;
-use cairn_ledger::data::inbox::MAX_REASON_BYTES;
-use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::EntryKind;
 
@@ -19,7 +17,7 @@ use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
 use crate::exchange::{self, DraftStatus, OpenDraft, credentials};
 use crate::pages::review::{self, Review};
-use crate::store::draft_store::{self, StoredDraft, update_meta};
+use crate::store::draft_store::{self, StoredDraft};
 use crate::store::keys::{self, Passphrases};
 use crate::ui::form::{Form, Sent};
 use crate::ui::messages::Messages;

@@ -18,7 +18,6 @@ use maud::{Markup, html};
 
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
-use crate::pages::lottery;
 use crate::store::documents;
 use crate::store::draft_store::{add, all};
 use crate::store::folder::{self, Upload};

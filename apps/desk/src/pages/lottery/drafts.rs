@@ -2,28 +2,24 @@
 
 use cairn_admin::entries;
 use cairn_audit::lottery::state::Proven;
+use cairn_client::evidence;
 use cairn_client::language::Bilingual;
 use cairn_client::session::Session;
-use cairn_client::submit::reject_reason;
-use cairn_client::text::{count, timestamp};
-use cairn_client::{drafts, evidence, terms};
-use cairn_ledger::apps::lottery::rows::number_of;
+use cairn_client::text::count;
 use cairn_ledger::encoding::canonical;
-use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_office::lottery::files::choices_file::{self, Choice};
 use cairn_office::lottery::void::{self, Void};
-use cairn_office::lottery::{choose, close, correct, freeze};
-use cairn_proto::v1::{self, ChoiceResult, EntryKind, RejectReason, RulingDecision};
+use cairn_office::lottery::{correct, freeze};
+use cairn_proto::v1::{self, ChoiceResult, EntryKind, RulingDecision};
 
 use super::typed::{self, numbers};
 use crate::desk::{Desk, parse_id};
 use crate::error::{AtField as _, DeskError};
-use crate::exchange;
 use crate::pages::review::{self, Proposal};
-use crate::store::documents::{self, Document};
+use crate::store::documents::{self};
 use crate::store::draft_store;
-use crate::store::folder::{self, Upload, file_name};
+use crate::store::folder::file_name;
 use crate::ui::form::{Form, ListField};
 use crate::workflows::lottery::lock;
 use crate::workflows::lottery::proposals::{self, minutes, show_missed_close};

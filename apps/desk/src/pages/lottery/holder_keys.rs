@@ -1,21 +1,12 @@
 //! The holder keys that the registrar's desk has made. With them, it could redeem any prize together with a shop, so
 //! it deletes them once the applicants have their receipts.
 
-use cairn_audit::lottery::state::Proven;
-use cairn_office::lottery::files::receipts::{self, ReceiptsError};
-use cairn_proto::v1::LotteryStage;
 use maud::html;
 
 use super::view::{Panel, View};
-use crate::desk::Desk;
-use crate::error::DeskError;
-use crate::store::folder::Upload;
-use crate::ui::form::Form;
 use crate::ui::widgets::form;
 use crate::workflows::lottery::holder_keys::may_delete;
-use crate::workflows::lottery::jobs::export_job_key;
 use crate::workflows::lottery::outputs;
-use crate::workflows::lottery_files::files::{Files, RECEIPTS};
 
 /// Tells the registrar to delete the keys, as long as it has them.
 pub fn panel(view: &View<'_>) -> Option<Panel> {

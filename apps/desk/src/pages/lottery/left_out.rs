@@ -1,7 +1,6 @@
 //! The registrar's tasks with a list after the lock: a pending list that the lock has left out, or a registered list
 //! that is lost.
 
-use cairn_audit::lottery::state::Proven;
 use cairn_client::authors;
 use cairn_client::text::count;
 use cairn_ledger::apps::lottery::schedule::is_correctable;
@@ -15,8 +14,6 @@ use super::view::{Panel, View};
 use crate::error::DeskError;
 use crate::ui::widgets::{contact, fact, notice, untrusted, untrusted_str};
 use crate::workflows::lottery::list_steps::{agrees, can_restore, lacks_registered_list};
-use crate::workflows::lottery_files::files::{Files, RECEIPTS};
-use crate::workflows::lottery_files::kept_lists::RegisteredList;
 use crate::workflows::lottery_files::list::{Added, List};
 
 /// The task, if the roster is locked and the registrar has one.

@@ -18,7 +18,9 @@ use crate::error::DeskError;
 use crate::pages::content::about;
 use crate::pages::review;
 use crate::store::keys::Author;
-use crate::ui::widgets::{contact, facts, form, notice, passphrase, untrusted, untrusted_str};
+use crate::ui::widgets::{
+    contact, fact, facts, form, notice, passphrase, untrusted, untrusted_str,
+};
 use crate::workflows::lottery::lock;
 use crate::workflows::lottery_files::files::{INNER, OPEN_RECEIPTS, RETURNED};
 use crate::workflows::lottery_files::kept_lists::RegisteredList;

@@ -1,26 +1,18 @@
 //! What the office has to do in its lotteries, for the inbox.
 
-use cairn_client::session::{Session, read_genesis};
+use cairn_client::session::Session;
 use cairn_ledger::apps::lottery::close;
 use cairn_ledger::apps::lottery::schedule::Wait;
-use cairn_ledger::hash::Hash;
-use cairn_office::lottery::files::tag_files::{self, Announced, LotteryRef};
 use cairn_office::lottery::queries::list::list;
 
 use super::next;
 use super::view::View;
 use crate::desk::Desk;
 use crate::error::DeskError;
-use crate::exchange;
 use crate::pages::content::about;
-use crate::store::folder::Upload;
-use crate::ui::messages::Messages;
 use crate::ui::task::Task;
-use crate::workflows::lottery::jobs::job_key;
 use crate::workflows::lottery::roles::Roles;
 use crate::workflows::lottery::tags::adopt_tags;
-use crate::workflows::lottery_files::files::{Files, INNER, OUTER, RECEIVED, RETURNED};
-use crate::workflows::lottery_files::list::List;
 
 /// The steps that lotteries wait for this office to take: those that their pages mark as tasks, and contributions
 /// whose time is to come.

@@ -155,7 +155,8 @@ pub async fn explain(
     }
     let gates = gate_needs::on_ledger(session, entry)
         .await
-        .filter(|_| leaf.is_none());
+        .filter(|_| leaf.is_none())
+        .map(|needs| needs.text);
     let gates = gates.map(|needs| needs.in_language(msg.0).to_owned());
     explanation.consequences.extend(gates);
     if explanation.undo.is_empty() {

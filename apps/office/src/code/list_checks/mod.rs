@@ -13,6 +13,7 @@ use std::collections::{BTreeSet, HashMap};
 use std::path::PathBuf;
 
 use cairn_client::failure::Failure;
+use cairn_client::remedy::Remedy;
 use cairn_client::text::many;
 use cairn_lists::problems::{MAX_SHOWN, Problems};
 use cairn_lists::table::{Table, TableError};
@@ -68,13 +69,13 @@ impl From<Failure> for ListError {
 }
 
 impl From<ListError> for Failure {
-    /// A question becomes a refusal that names the options of the CLI.
+    /// A question becomes a refusal with its remedy.
     fn from(error: ListError) -> Failure {
         let (file, question) = match error {
             ListError::Failed(failure) => return failure,
             ListError::Undecided(file, question) => (file, question),
         };
-        let (key, summary, lines, advice) = match question {
+        let (key, summary, lines, remedy) = match question {
             Question::Results(results) => {
                 let group = |group: &ResultGroup| {
                     format!("\"{}\": {}", group.result, many(group.people, "line"))
@@ -83,7 +84,7 @@ impl From<ListError> for Failure {
                     "TEST_RESULTS",
                     format!("the column \"{}\" looks like test results", results.column),
                     Vec::from_iter(results.groups.iter().map(group)),
-                    "specify each result that counts with --result, exactly as it is listed here, or add --any-result",
+                    Remedy::ChooseResults,
                 )
             }
             Question::Names(conflicts) => {
@@ -99,8 +100,7 @@ impl From<ListError> for Failure {
                         many(conflicts.len() as u64, "line")
                     ),
                     Vec::from_iter(conflicts.iter().map(conflict)),
-                    "check whether rows have shifted, and correct the file. If the identities are right, specify the \
-                     lines with --confirm-names",
+                    Remedy::ConfirmNames,
                 )
             }
         };
@@ -110,10 +110,11 @@ impl From<ListError> for Failure {
             more => format!("\n  and {more} more"),
         };
         Failure::failed(format!(
-            "{}: {summary}, so nothing was submitted\n  {shown}{more}\n{advice}",
+            "{}: {summary}, so nothing was submitted\n  {shown}{more}",
             file.display()
         ))
         .with_key(key)
+        .with_remedy(remedy)
     }
 }
 

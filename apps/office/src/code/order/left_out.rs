@@ -4,6 +4,7 @@ use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
 use cairn_client::failure::Failure;
+use cairn_client::remedy::Remedy;
 use cairn_client::text::{count, many, timestamp};
 use cairn_client::{file, private_file, terms};
 use cairn_files::FileKind;
@@ -78,9 +79,17 @@ pub fn remainder(left_out: &[LeftOut]) -> Option<String> {
     );
     text.push_str("\nif this order still applies when their present status ends, give it for those codes then");
     if left_out.iter().any(|code| code.is_allowed) {
-        text.push_str("\nif easing is intended, give a new order for those codes with --ease");
+        text.push_str("\nif easing is intended, give a new order for those codes that permits it");
     }
     Some(text)
+}
+
+/// The step that would include codes which were left out.
+pub fn remedy(left_out: &[LeftOut]) -> Option<Remedy> {
+    left_out
+        .iter()
+        .any(|code| code.is_allowed)
+        .then_some(Remedy::PermitEasing)
 }
 
 /// The first lines, indented below a sentence, and the number of the others.

@@ -70,7 +70,7 @@ impl ReceiptFile {
         let text = text.map_err(|error| file_error(error.to_string()))?;
         ReceiptFile::parse(&text).map_err(|what| {
             file_error(format!(
-                "this is not an applicant's secret receipt ({what}); use the file from cairn lottery receipt"
+                "this is not an applicant's secret receipt ({what}); use the file that the registrar has handed out"
             ))
         })
     }

@@ -62,7 +62,7 @@ pub enum ReceiptsError {
         cause: std::io::Error,
     },
     /// The file was not written by `cairn lottery register`.
-    #[error("{path}, line {line}: {what}; use the file from cairn lottery register")]
+    #[error("{path}, line {line}: {what}; use the file that the registration has written")]
     Malformed {
         /// Path of the file.
         path: String,
@@ -74,7 +74,7 @@ pub enum ReceiptsError {
     /// A spreadsheet program opened and saved the file.
     #[error(
         "{path}, line {line}: a spreadsheet program has changed this file; use the unchanged file \
-         from cairn lottery register, and open only copies of it in other programs"
+         that the registration has written, and open only copies of it in other programs"
     )]
     Changed {
         /// Path of the file.
@@ -86,8 +86,8 @@ pub enum ReceiptsError {
     #[error(
         "{path} belongs to another list: line {line} of the list has a different person than the secret receipt of \
          serial {serial}; keep the people of the first run in their order, and add others below them; for another \
-         list, use another file of secret receipts; a workbook must be read with the same --sheet, --include and \
-         --leave-out as before"
+         list, use another file of secret receipts; a workbook must be read with the same sheet and the \
+         same hidden parts as before"
     )]
     OtherList {
         /// Path of the file.

@@ -124,9 +124,9 @@ pub(crate) fn read_outer(
             path,
             line_of(serial),
             "this is not the tag of the person at this position in the CSV file: the list was \
-             changed or sorted since; use the CSV file from cairn lottery tag inner, or run that \
-             command again and ask the notary for new tags; a workbook must be read with the same \
-             --sheet, --include and --leave-out as before",
+             changed or sorted since; use the CSV file from which the inner tags were created, or create \
+                 them again and ask the notary for new tags; a workbook must be read with the same sheet \
+                 and the same hidden parts as before",
         ));
     }
     if found.len() != inner_tags.len() {
@@ -135,9 +135,8 @@ pub(crate) fn read_outer(
             path,
             1,
             format_args!(
-                "the file has {has} applicants, but the CSV file has {wanted}; run cairn lottery \
-                 tag inner again; a workbook must be read with the same --sheet, --include and \
-                 --leave-out as before"
+                "the file has {has} applicants, but the CSV file has {wanted}; create the inner tags \
+                 again; a workbook must be read with the same sheet and the same hidden parts as before"
             ),
         ));
     }
@@ -308,8 +307,7 @@ impl<'a> Reader<'a> {
         if is != format {
             let step = if format == INNER { "inner" } else { "outer" };
             return Err(self.malformed(format_args!(
-                "this is a file of {is}, but one of {format} is needed; create it with: cairn \
-                 lottery tag {step}"
+                "this is a file of {is}, but one of {format} is needed; create the {step} tags"
             )));
         }
         if chain != of.chain_id.to_string() {

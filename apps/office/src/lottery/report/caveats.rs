@@ -1,6 +1,7 @@
 //! The sections about how to check a report, and what it does not prove.
 
 use cairn_client::language::Bilingual;
+use cairn_ledger::apps::lottery::caveat::Caveat;
 
 use super::form::Form;
 use super::html::Html;
@@ -49,12 +50,27 @@ fn of_record(subject: &Subject<'_>) -> Vec<Bilingual> {
         true => sealed_forms::caveat,
         false => told::caveat,
     };
-    let caveats = subject.facts.caveats.iter().copied().map(words);
+    let caveats = subject
+        .facts
+        .caveats
+        .iter()
+        .map(|caveat| with_command(*caveat, words(*caveat)));
     let documents = Bilingual::new(
         "所引文件的内容属实：账本只有其指纹",
         "that the content of the documents is true: the ledger contains only their hashes",
     );
     caveats.chain([documents]).collect()
+}
+
+/// Adds the command that shows what a caveat leaves open.
+fn with_command(caveat: Caveat, text: Bilingual) -> Bilingual {
+    let command = match caveat {
+        Caveat::OtherRanks => "cairn lottery recompute shows that",
+        Caveat::Annulled => "cairn lottery show says so",
+        Caveat::OtherDrawsUnknown => "cairn lottery list shows them",
+        _ => return text,
+    };
+    Bilingual::new(text.zh, format!("{} ({command})", text.en))
 }
 
 fn of_first_form(subject: &Subject<'_>) -> Vec<Bilingual> {

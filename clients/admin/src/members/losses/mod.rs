@@ -6,6 +6,7 @@
 
 use cairn_client::failure::Failure;
 use cairn_client::language::Bilingual;
+use cairn_client::remedy::Remedy;
 use cairn_client::{drafts, terms};
 use cairn_ledger::data::policy;
 use cairn_ledger::governance::epochs;
@@ -32,9 +33,11 @@ pub(crate) fn check_default_threshold(
     let zh = String::from_iter(notes.iter().map(|note| &*note.zh));
     let message = format!(
         "the ledger would depend on a single office key, so there is no default threshold. Change the members, or \
-         specify the threshold with --threshold (docs/guarantees.md, Choose a quorum policy):{en}"
+         specify the threshold (docs/guarantees.md, Choose a quorum policy):{en}"
     );
-    Err(Failure::failed(message).in_chinese(format!("{zh}请调整成员机构，或者填写至少几家签名。")))
+    Err(Failure::failed(message)
+        .with_remedy(Remedy::SpecifyThreshold)
+        .in_chinese(format!("{zh}请调整成员机构，或者填写至少几家签名。")))
 }
 
 /// Sets the threshold of a change that states none, and checks it like [`check_default_threshold`].
@@ -68,8 +71,8 @@ fn too_few(members: usize) -> Failure {
         "no policy is safe for {members} members, so there is no default threshold. With {members} of {members}, \
          nothing is certified while a node is down, and the loss of one office key is final. With {fewer} of \
          {members}, one institution can fork the ledger, so that policy needs detect_only = true in a plan. Use \
-         four members, or specify the threshold with --threshold (docs/guarantees.md, Choose a quorum policy)"
-    ))
+         four members, or specify the threshold (docs/guarantees.md, Choose a quorum policy)"
+    )).with_remedy(Remedy::SpecifyThreshold)
     .in_chinese(format!(
         "只有 {members} 家成员机构时，没有安全的签名规则。要求 {members} 家都签名，则一个节点停机就无法认证，\
          丢失一把机构签名密钥就无法补救；要求更少，则一家机构就能造成分叉。请保留四家成员机构，或者填写至少几家签名。"

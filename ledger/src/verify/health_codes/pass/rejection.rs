@@ -17,7 +17,7 @@ pub enum Rejection {
     #[error(transparent)]
     Unreadable(#[from] DecodeError),
     /// The gate's own fault.
-    #[error("the gate's trust file expired: get a newer one, with: cairn trust update")]
+    #[error("the gate's trust file expired: update it")]
     TrustExpired {
         /// When, milliseconds since 1970.
         not_after_ms: u64,

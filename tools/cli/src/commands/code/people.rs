@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use cairn_client::remedy::Remedy;
 use cairn_client::session;
 use cairn_client::text::many;
 use cairn_lists::problems::Problems;
@@ -15,6 +16,7 @@ use crate::exit::Failure;
 use crate::global::Global;
 use crate::list::Workbook;
 use crate::output;
+use crate::remedies;
 
 /// The flags that say which test results of a list count.
 #[derive(Debug, Args)]
@@ -123,7 +125,12 @@ impl Issued {
             )));
         }
         Ok(Found {
-            remainder: matched.remainder(),
+            remainder: matched.remainder().map(|text| {
+                format!(
+                    "{text}; {}",
+                    remedies::advice(&Remedy::SpecifyEarlierIssues)
+                )
+            }),
             list: matched.list,
             not_found: Some(matched.unknown),
         })

@@ -8,7 +8,7 @@ use cairn_audit::code::states;
 use cairn_client::health_code;
 use cairn_client::json::map::MapFacts;
 use cairn_client::json::proof::Facts;
-use cairn_client::{json, session, system};
+use cairn_client::{session, system};
 use cairn_ledger::apps::health_codes::code::NAMESPACE;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify;

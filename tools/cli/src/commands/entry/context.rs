@@ -55,7 +55,7 @@ pub struct Context {
     /// Who gains and loses the right to grant, and whether enough granters remain.
     pub granters: Granters,
     /// What gates need afterwards.
-    pub gates: Option<Bilingual>,
+    pub gates: Option<gate_needs::GateNeeds>,
     /// What people do before they sign it, and after it is recorded.
     pub steps: Steps,
     /// What it drops, if it is a disaster recovery in a file.

@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use cairn_client::remedy::Remedy;
 use cairn_client::submit::reject_reason;
 use cairn_client::{key_file, session};
 use cairn_office::code::check_complete;
@@ -83,7 +84,11 @@ impl Sync {
             conflicts: synced.conflicts.iter().map(Conflict::of).collect(),
         };
         output::print(global, &synced, Synced::table);
-        check_complete([remainder])
+        check_complete([remainder]).map_err(|failure| {
+            let failure = failure
+                .with_remedy((!synced.conflicts.is_empty()).then_some(Remedy::ListOpenRecords));
+            failure.with_remedy((synced.left > 0).then_some(Remedy::AddAuthorityKey))
+        })
     }
 }
 

@@ -17,12 +17,6 @@ use crate::global::Global;
 use crate::output::{self, line};
 use crate::{result_file, versions};
 
-/// Linking to a name without a value. On a valid licence, a mistyped name would prove that there is none.
-const ABSENT: Intent = Intent {
-    key: "NAME_ABSENT",
-    option: "allow-absent",
-};
-
 /// `cairn kv link`
 #[derive(Debug, clap::Args)]
 pub struct Args {
@@ -60,7 +54,10 @@ impl Args {
         let name = proven.map_err(never_absent)?.name;
         if name.latest().is_none() && !self.allow_absent {
             let absence = versions::absence(&name);
-            return Err(ABSENT.refusal(format!("{absence}, and the link would prove that")));
+            return Err(Failure::needs(
+                Intent::AbsentName,
+                format!("{absence}, and the link would prove that"),
+            ));
         }
         if name.author_revoked {
             output::note(format_args!("warning: {AUTHOR_REVOKED}"));

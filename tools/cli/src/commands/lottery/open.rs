@@ -17,7 +17,7 @@ use cairn_client::{drafts, key_file, system};
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_office::lottery::files::choices_file::Offer;
-use cairn_office::lottery::{hazards, open};
+use cairn_office::lottery::open;
 use cairn_proto::v1::{self, EntryKind};
 use clap::Args;
 
@@ -88,11 +88,11 @@ impl Open {
     /// The hazards that the organiser accepts.
     fn intents(&self) -> Vec<Intent> {
         let flags = [
-            (self.short_periods, hazards::SHORT_PERIODS),
-            (self.without_units, hazards::WITHOUT_UNITS),
-            (self.similar_units, hazards::SIMILAR_UNITS),
-            (self.fewer_units, hazards::FEWER_UNITS),
-            (self.without_contact, hazards::WITHOUT_CONTACT),
+            (self.short_periods, Intent::ShortPeriods),
+            (self.without_units, Intent::WithoutUnits),
+            (self.similar_units, Intent::SimilarUnits),
+            (self.fewer_units, Intent::FewerUnits),
+            (self.without_contact, Intent::WithoutContact),
         ];
         let flags = flags.into_iter();
         flags

@@ -19,6 +19,7 @@ use cairn_ledger::apps::lottery::rounds;
 use cairn_ledger::apps::lottery::rows::RowName;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::Hash;
+use cairn_ledger::verify::facts::NotShown;
 use cairn_ledger::verify::facts::not_shown;
 use cairn_office::lottery::queries::fetch::fetch;
 use cairn_office::lottery::told;
@@ -36,6 +37,7 @@ use crate::exit::Failure;
 use crate::global::{Global, pinned_chain_id};
 use crate::output::{self, count, line, many};
 use crate::progress;
+use crate::remedies;
 
 /// Number of winners in the order of choice that a table shows.
 const MAX_SHOWN_WINNERS: usize = 20;
@@ -270,7 +272,11 @@ impl Recomputed {
             not_shown: serde_json::json!(json::certificate::NotShown::all(&not_shown::of_lottery(
                 facts
             ))),
-            not_proven: facts.caveats.iter().map(ToString::to_string).collect(),
+            not_proven: facts
+                .caveats
+                .iter()
+                .map(|caveat| remedies::not_proven(&NotShown::Lottery(*caveat)))
+                .collect(),
             facts: serde_json::json!(json::lottery::LotteryFacts::of(facts)),
             fact_lines: assurance::lottery_lines(&record.lottery.id, facts),
             certificate: Certificate::of(&record.lottery.checkpoint),

@@ -20,6 +20,7 @@ use super::rows::{Listed, RowView};
 use super::{assurance, journey, verdict};
 use crate::certificate::Certificate;
 use crate::output::{count, line, many, timestamp};
+use crate::remedies;
 
 /// An applicant's verified result.
 #[derive(Debug)]
@@ -120,7 +121,7 @@ impl ResultView {
         lines.push(line("drawn by", drawn_by));
         lines.extend(assurance::draw_lines(&facts.lottery));
         let not_shown = not_shown::of_applicant(facts, true);
-        let not_proven = Vec::from_iter(not_shown.iter().map(ToString::to_string));
+        let not_proven = Vec::from_iter(not_shown.iter().map(remedies::not_proven));
         let took = format!(
             "{:.1} ms, of which verifying {:.1} ms",
             took.as_secs_f64() * 1_000.0,

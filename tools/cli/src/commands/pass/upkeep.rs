@@ -16,6 +16,7 @@ use cairn_office::gate::trust;
 use crate::exit::Failure;
 use crate::global::{Global, connect_to};
 use crate::output;
+use crate::remedies;
 
 /// How often an idle gate looks at its files and at the clock.
 const TICK: Duration = Duration::from_secs(1);
@@ -69,7 +70,11 @@ impl Shared {
 
 /// Prints a warning for people.
 pub fn print(warning: &Warning) {
-    output::note(format_args!("{}: {}", warning.level(), warning.message));
+    output::note(format_args!(
+        "{}: {}",
+        warning.level(),
+        remedies::gate_warning(warning)
+    ));
 }
 
 /// Follows the files and warns, also while nobody shows a pass.

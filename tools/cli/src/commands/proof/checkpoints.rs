@@ -3,7 +3,6 @@
 use std::path::Path;
 
 use cairn_client::json::certificate::{CheckpointFacts, ConsistencyFacts};
-use cairn_client::json::proof;
 use cairn_client::json::proof::Facts;
 use cairn_client::session::rejected;
 use cairn_ledger::chain::Chain;

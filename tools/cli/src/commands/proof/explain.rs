@@ -14,7 +14,6 @@ use cairn_client::evidence::document_hash;
 use cairn_client::json::entry::EntryFacts;
 use cairn_client::json::kv::NameFacts;
 use cairn_client::json::map::MapFacts;
-use cairn_client::json::proof;
 use cairn_client::json::proof::Facts;
 use cairn_client::session::rejected;
 use cairn_ledger::apps::evidence;
@@ -44,6 +43,7 @@ use crate::commands::entry::EntryView;
 use crate::commands::status_label::{effective_label, label};
 use crate::exit::Failure;
 use crate::output::{count, entries, ledger_time, line, timestamp};
+use crate::remedies;
 use crate::{fields, versions};
 
 /// How the command verifies whose row it is.
@@ -79,7 +79,7 @@ impl Explanation {
     ) -> Explanation {
         let sentence = |one: &NotShown| match one {
             NotShown::RowOwner => format!("{one}: {HOW_TO_OPEN}"),
-            one => one.to_string(),
+            one => remedies::not_proven(one),
         };
         Explanation {
             warning: None,

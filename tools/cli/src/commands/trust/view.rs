@@ -11,6 +11,7 @@ use serde::Serialize;
 
 use crate::global::Global;
 use crate::output::{self, count, line, timestamp};
+use crate::remedies;
 
 /// A trust file, as it is printed.
 #[derive(Debug, Serialize)]
@@ -182,7 +183,7 @@ impl TrustView {
         let others = self.other_recognitions.iter();
         lines.extend(others.map(|it| line("recognition, not named", it.table())));
         let warnings = self.warnings.iter();
-        lines.extend(warnings.map(|it| line(it.level(), &it.message)));
+        lines.extend(warnings.map(|it| line(it.level(), remedies::gate_warning(it))));
         lines
     }
 }

@@ -50,7 +50,7 @@ macro_rules! service {
         impl $service for Dispatcher {
             $($item)*
             $(async fn $method(&self, request: Request<v1::$request>) -> Answer<Response<$response>> {
-                self.dispatch(request.into_inner()).map(Response::new)
+                self.respond(request.into_inner())
             })*
         }
     };

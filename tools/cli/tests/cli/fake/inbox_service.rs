@@ -98,7 +98,13 @@ impl Backend {
 
     fn readable(&self, query: Option<v1::InboxQuery>) -> Answer<Messages> {
         let (chain, state) = (&self.ledger.chain, &self.ledger.state);
-        let caller = inbox_access::caller(&chain.id, state, &query.unwrap(), now_ms());
+        let caller = inbox_access::caller_at(
+            &chain.id,
+            state,
+            &query.unwrap(),
+            now_ms(),
+            self.member.into(),
+        );
         let (caller, mut messages) = (caller.map_err(denied)?, self.inbox.clone());
         messages.retain(|(_, stored)| Readers::of(stored).contain(&caller));
         Ok(messages)

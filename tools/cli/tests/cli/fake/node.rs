@@ -9,6 +9,7 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, LazyLock, Mutex};
 
+use cairn_ledger::data::inbox::MEMBER_HEADER;
 use cairn_ledger::data::records::Bodies;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::{self, Hash};
@@ -19,7 +20,7 @@ use tokio::runtime::Runtime;
 use tonic::service::Routes;
 use tonic::transport::server::TcpIncoming;
 use tonic::transport::{Identity, Server, ServerTlsConfig};
-use tonic::{Code, Status};
+use tonic::{Code, Response, Status};
 use tonic_types::{ErrorDetails, StatusExt as _};
 
 use super::Ledger;
@@ -86,6 +87,20 @@ impl Dispatcher {
             Some(hook) => hook.downcast_mut::<Hook<R>>().unwrap()(&mut backend, request),
             None => request.answer(&mut backend),
         }
+    }
+
+    /// Like [`Dispatcher::dispatch`], with the header that states the member.
+    pub fn respond<R: Rpc>(&self, request: R) -> Answer<Response<R::Response>> {
+        let member = self
+            .member
+            .unwrap_or_else(|| self.backend.lock().unwrap().member);
+        let mut result = self.dispatch(request).map(Response::new);
+        let headers = match &mut result {
+            Ok(response) => response.metadata_mut(),
+            Err(status) => status.metadata_mut(),
+        };
+        headers.insert(MEMBER_HEADER, u64::from(member).into());
+        result
     }
 }
 

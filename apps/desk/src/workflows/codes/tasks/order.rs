@@ -13,10 +13,6 @@ use cairn_office::code::order::overlap::{RestOf, Term};
 use cairn_proto::v1::{self, CodeStatus, EntryKind, OrderMode};
 use serde::{Deserialize, Serialize};
 
-use crate::error::DeskError;
-use crate::store::documents;
-use crate::store::folder::Folder;
-
 /// The codes of an order, as its review has shown them.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
@@ -166,7 +162,7 @@ impl NewStatus {
 mod tests {
     use super::super::{LIST, Task};
     use super::*;
-    use crate::store::folder;
+    use crate::store::folder::{self, Folder};
 
     #[test]
     fn a_follow_up_that_0_1_3_has_drafted_orders_only_its_own_lines() {

@@ -6,12 +6,6 @@ use cairn_lists::mask::Personal;
 use cairn_lists::table::{Table, TableError};
 use csv::StringRecord;
 
-/// A column is published unmasked, although it has personal numbers that its heading does not suggest.
-pub(crate) const UNMASKED_NUMBERS: Intent = Intent {
-    key: "UNMASKED_NUMBERS",
-    option: "unmasked-numbers",
-};
-
 /// A choice of columns, by their names.
 #[derive(Debug, Clone)]
 pub struct Columns {
@@ -120,9 +114,12 @@ impl Columns {
                 Some(Personal::Telephones) => "telephone numbers",
                 Some(Personal::Names) | None => continue,
             };
-            return Err(UNMASKED_NUMBERS.refusal(format!(
-                "the column \"{heading}\" seems to contain {numbers}, which the list would publish unmasked"
-            )));
+            return Err(Failure::needs(
+                Intent::UnmaskedNumbers,
+                format!(
+                    "the column \"{heading}\" seems to contain {numbers}, which the list would publish unmasked"
+                ),
+            ));
         }
         Ok(())
     }

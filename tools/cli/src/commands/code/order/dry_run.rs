@@ -56,7 +56,8 @@ pub async fn run(global: &Global, args: &Order, signers: &Signers) -> Result<(),
     };
     output::print(global, &report, DryRunReport::table);
     if !is_rejected {
-        let complete = check_complete([remainder, left_out::remainder(&expected.left_out)]);
+        let complete = check_complete([remainder, left_out::remainder(&expected.left_out)])
+            .map_err(|failure| failure.with_remedy(left_out::remedy(&expected.left_out)));
         return complete.map_err(|failure| failure.map(|message| format!("dry run: {message}")));
     }
     let failure = Failure::failed(format!(

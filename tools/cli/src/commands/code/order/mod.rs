@@ -157,7 +157,11 @@ pub async fn run(global: &Global, args: Order) -> Result<(), Failure> {
         });
     }
     output::print(global, &view, ReportView::table);
-    check_complete([remainder, report.remainder(), file_remark])
+    check_complete([remainder, report.remainder(), file_remark]).map_err(|failure| {
+        failure.with_remedy(cairn_office::code::order::left_out::remedy(
+            &report.left_out,
+        ))
+    })
 }
 
 async fn warn_before_signing(session: &Session, what: &order::Order) -> Result<(), Failure> {

@@ -44,7 +44,7 @@ use view::DraftView;
 #[derive(Debug, Args)]
 pub struct New {
     /// Kind of entry, such as evidence or lottery-void
-    #[arg(value_name = "KIND", value_parser = form::parse_form_kind)]
+    #[arg(value_name = "KIND", value_parser = parse_form_kind)]
     kind: &'static Kind,
     /// Write the form to this file instead of stdout
     #[arg(long, value_name = "FILE")]
@@ -420,4 +420,11 @@ pub(super) async fn without_wrong_approvals(
     }
     entries::check_transaction(session, &accepted.entry).await?;
     Ok(accepted.entry)
+}
+
+fn parse_form_kind(text: &str) -> Result<&'static Kind, String> {
+    form::parse_form_kind(text).map_err(|why| match form::parse_kind(text) {
+        Ok(_) => format!("{why}; see: cairn kv put --help"),
+        Err(_) => why,
+    })
 }
