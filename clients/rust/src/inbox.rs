@@ -258,18 +258,19 @@ where
     let mut attempt = 0;
     loop {
         let (chain, now_ms) = (&session.chain.id, system::now_ms());
-        let query = match node.member {
-            Some(member) => of.query_at_member(chain, now_ms, member),
-            None => of.query(chain, now_ms),
-        };
+        // A query for any node would let this node read the inbox at the others.
+        let member = node.member.ok_or_else(|| {
+            Status::failed_precondition(
+                "the node does not state its member; a proxy may remove the header cairn-member",
+            )
+        })?;
+        let query = of.query_at_member(chain, now_ms, member);
         let query = query.map_err(|error| Status::failed_precondition(error.to_string()))?;
         let answer = call(InboxServiceClient::new(node.channel.clone()), Some(query)).await;
         attempt += 1;
         match answer.inspect_err(|status| nodes.note_error(link, status)) {
             // A load balancer has passed the call to another member, this once or from now on.
-            Err(status)
-                if is_invalid(&status) && node.member.is_some() && attempt < QUERY_ATTEMPTS =>
-            {
+            Err(status) if is_invalid(&status) && attempt < QUERY_ATTEMPTS => {
                 if attempt == QUERY_ATTEMPTS / 2 {
                     nodes.role(link).forget();
                     node = nodes.member_channel(link).await?;

@@ -43,7 +43,7 @@ use crate::types::{from_bytes, to_bytes};
 const INTERVAL: Duration = Duration::from_secs(2);
 /// The shortest pause between two pages. After a slow page, the pause is as long as that page took.
 const PAGE_PAUSE: Duration = Duration::from_millis(100);
-/// The pause doubles after each failure, up to this. A peer of an earlier release rejects every request.
+/// The pause doubles after each failure, up to this.
 const MAX_BACKOFF: Duration = Duration::from_secs(60);
 /// The timeout of a request, which is that of its lane in a node.
 const TIMEOUT: Duration = Duration::from_secs(15);

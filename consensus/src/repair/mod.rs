@@ -50,7 +50,7 @@ use crate::types::Position;
 #[derive(Debug, thiserror::Error)]
 pub enum Obstacle {
     /// The reason for each member. Try again later.
-    #[error("no member can send its state (a sender needs release 0.1.3 or later){}", list(.0))]
+    #[error("no member can send its state{}", list(.0))]
     NoSender(BTreeMap<u64, String>),
     /// Try again once there is space.
     #[error(

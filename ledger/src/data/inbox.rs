@@ -190,8 +190,8 @@ impl Credential {
         Ok(v1::InboxQuery { at_ms, signature })
     }
 
-    /// Signs a query that every node accepts, so whoever gets it can repeat it elsewhere. It is for nodes
-    /// that do not name their member.
+    /// Signs a query that every node accepts, so whoever gets it can repeat it elsewhere. Cairn's own clients
+    /// do not use it.
     pub fn query(&self, chain_id: &Hash, at_ms: u64) -> Result<v1::InboxQuery, NotSigned> {
         let signature = Some(self.sign(QUERY_TAG, chain_id, &at_ms.to_be_bytes())?);
         Ok(v1::InboxQuery { at_ms, signature })

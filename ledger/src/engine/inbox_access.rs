@@ -97,17 +97,6 @@ impl Readers {
     }
 }
 
-/// The author who has signed a query that every node accepts.
-pub fn caller(
-    chain_id: &Hash,
-    state: &dyn StateRead,
-    query: &v1::InboxQuery,
-    now_ms: u64,
-) -> Result<Caller, Denied> {
-    // No member has this number.
-    caller_at(chain_id, state, query, now_ms, 0)
-}
-
 /// The author who has signed a query for every node, or for that of `member`.
 pub fn caller_at(
     chain_id: &Hash,

@@ -17,19 +17,15 @@ pub(crate) fn agreeing<'a>(context: &'a Context<'_>) -> Vec<&'a Peer> {
 }
 
 /// The failure of a run that has not compared a node of every member.
-///
-/// Nodes of early releases do not say whose they are. Each of them counts as one further member.
 pub(crate) fn shortfall(context: &Context<'_>) -> Option<Failure> {
     let agreeing = agreeing(context);
-    let claims = agreeing.iter().map(|peer| peer.member.get());
-    let unidentified = claims.clone().filter(Option::is_none).count();
-    let compared: BTreeSet<u64> = claims.flatten().collect();
+    let compared = BTreeSet::from_iter(agreeing.iter().filter_map(|peer| peer.member.get()));
 
     let tip = context.tip.borrow();
     let members = tip.epochs.newest().members.iter();
     let missing = members.filter(|member| !compared.contains(&member.raft_id));
     let names: Vec<&str> = missing.map(|member| &member.institution[..]).collect();
-    (names.len() > unidentified).then(|| {
+    (!names.is_empty()).then(|| {
         let message = format!(
             "no node of these members was compared, so a fork there would go undetected: {}. Add their nodes to \
              --node, or run again when those nodes respond. To accept a partial comparison, add --some-members",

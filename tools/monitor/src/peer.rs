@@ -35,7 +35,7 @@ pub(crate) struct Peer {
     session: OnceCell<Session>,
     /// Its newest certificate, also if it no longer answers.
     pub checkpoint: RefCell<Option<CertifiedCheckpoint>>,
-    /// The number of its member, by its own word. Nodes of earlier releases do not say it.
+    /// The number of its member, by its own word.
     pub member: Cell<Option<u64>>,
     /// Why the last request for it failed.
     pub failure: RefCell<Option<Failure>>,

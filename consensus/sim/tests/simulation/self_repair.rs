@@ -274,7 +274,7 @@ fn a_false_sender_is_named_and_one_with_a_damaged_disk_is_not() {
         let obstacle = repair(&world, 1, &attempt).await.unwrap_err().to_string();
         assert_eq!(
             obstacle,
-            "no member can send its state (a sender needs release 0.1.3 or later); member 2: it has sent a false state; member 3: it cannot read its own \
+            "no member can send its state; member 2: it has sent a false state; member 3: it cannot read its own \
              state; member 4: it is not connected; member 5: it is not connected"
         );
         assert!(!world.disks(1).1.begun().0);
