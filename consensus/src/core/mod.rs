@@ -31,6 +31,7 @@ pub(crate) mod submission;
 mod tasks;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Deref;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -82,7 +83,9 @@ const OTHER_KEYS: &str = "its node runs with a different cosigning key or raft_i
 /// A running member. Clones refer to the same one.
 #[derive(Clone)]
 pub struct Core {
-    shared: Arc<Shared>,
+    /// A trait object, so that the compiler does not prove again for each handler of the node that all types in
+    /// [`Shared`] and in Raft are `Send` and `Sync`.
+    shared: Arc<dyn Deref<Target = Shared> + Send + Sync>,
 }
 
 impl Core {
@@ -102,7 +105,9 @@ impl Core {
 
     async fn start_as(config: CoreConfig, mode: StartMode) -> Result<Core, StartError> {
         let shared = Arc::new(start::start(config, mode).await?);
-        Ok(Core { shared })
+        Ok(Core {
+            shared: Arc::new(shared),
+        })
     }
 
     /// Forms the cluster of the genesis members. An operator does this once, on one node.
