@@ -4,7 +4,9 @@
 //! value are the leaf's *details*. They save a read, and the cache drops them first. Inner hashes are
 //! computed when they are needed: about 18 for 12 leaves.
 
-use super::leaf::{Leaf, PREFIX, Value, make_lean, prefix_of, root_of_leaves};
+use std::sync::Arc;
+
+use super::leaf::{Leaf, PREFIX, Value, make_lean, prefix_of};
 use super::patterns::Patterns;
 use crate::hash::Hash;
 
@@ -20,7 +22,7 @@ const REST_OF_KEY: usize = Hash::LEN - PREFIX;
 
 /// The head, all leaves, and then their details.
 #[derive(Debug, Clone)]
-pub(super) struct Bucket(pub(super) Vec<u8>);
+pub(super) struct Bucket(pub(super) Arc<Vec<u8>>);
 
 /// The details of leaves, in the order in which a full cache drops them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -39,15 +41,17 @@ pub(super) struct Sizes {
 }
 
 impl Bucket {
-    /// The bucket of these sorted leaves, for a page at `depth`.
-    pub(super) fn new(leaves: &[Leaf<'_>], depth: usize, patterns: &Patterns) -> Bucket {
-        Bucket::encode(&root_of_leaves(leaves, depth), leaves, patterns)
-    }
-
-    fn encode(hash: &Hash, leaves: &[Leaf<'_>], patterns: &Patterns) -> Bucket {
-        /// Enough for the details of most leaves.
-        const DETAILS: usize = 128;
-        let mut bytes = Vec::with_capacity(HEAD + (LEAF + DETAILS) * leaves.len());
+    /// The bucket of these sorted leaves, whose subtree has this hash.
+    pub(super) fn encode(hash: &Hash, leaves: &[Leaf<'_>], patterns: &Patterns) -> Bucket {
+        let max_len = |leaf: &Leaf<'_>| {
+            let value = match leaf.value {
+                Value::Plain(value) if value.len() <= MAX_VALUE => value.len() + 1,
+                Value::Packed(packed) => packed.len(),
+                Value::Plain(_) | Value::Unread => 0,
+            };
+            LEAF + value + if leaf.is_lean { 0 } else { REST_OF_KEY }
+        };
+        let mut bytes = Vec::with_capacity(HEAD + leaves.iter().map(max_len).sum::<usize>());
         bytes.extend_from_slice(&hash.0);
         bytes.push(leaves.len() as u8);
         bytes.resize(HEAD + LEAF * leaves.len(), 0);
@@ -67,12 +71,16 @@ impl Bucket {
             head[PREFIX..PREFIX + 2].copy_from_slice(&len.to_le_bytes());
             head[PREFIX + 2..].copy_from_slice(&leaf.hash.0);
         }
-        Bucket(bytes)
+        Bucket(Arc::new(bytes))
     }
 
     /// The hash of the whole.
     pub(super) fn hash(&self) -> Hash {
         Hash::from_slice(&self.0[..Hash::LEN]).unwrap_or_default()
+    }
+
+    pub(super) fn set_hash(&mut self, hash: &Hash) {
+        Arc::make_mut(&mut self.0)[..Hash::LEN].copy_from_slice(&hash.0);
     }
 
     /// The bytes of each leaf, whether it is lean, and the length of its value.
@@ -108,6 +116,15 @@ impl Bucket {
         })
     }
 
+    /// The leaf that can be that of `key`.
+    pub(super) fn leaf_matching(&self, key: &Hash) -> Option<Leaf<'_>> {
+        // The heads alone show that most absent keys are absent.
+        let first = self
+            .heads()
+            .position(|(head, ..)| head[..PREFIX] == key.0[..PREFIX])?;
+        self.leaves().skip(first).find(|leaf| leaf.matches(key))
+    }
+
     /// Whether the value of every leaf is cached.
     pub(super) fn has_values(&self) -> bool {
         self.heads().all(|(.., len)| len > 0)
@@ -135,6 +152,13 @@ impl Bucket {
             }
         }
         make_lean(&mut leaves).then(|| Bucket::encode(&self.hash(), &leaves, &Patterns::default()))
+    }
+
+    /// The memory of its own allocations, which the allocator rounds up by an eighth on average.
+    pub(super) fn allocated_bytes(&self) -> usize {
+        /// The reference counts and the head of the vector.
+        const SHARED: usize = 48;
+        self.0.capacity() / 8 * 9 + SHARED
     }
 
     pub(super) fn sizes(&self) -> Sizes {

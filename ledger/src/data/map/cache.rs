@@ -14,7 +14,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use super::HAS_CACHE;
 use super::bucket::{Bucket, MAX_VALUE};
-use super::leaf::{Leaf, Value, leaves_of, make_lean, prefix_of};
+use super::leaf::{Leaf, Value, leaves_of, make_lean, prefix_of, root_of_leaves};
 use super::page::{Branch, Place};
 use super::patterns::Patterns;
 use super::progress::Progress;
@@ -25,8 +25,9 @@ use crate::hash::Hash;
 
 /// The first bits of a key choose the part. Each has its own lock and an equal share of the size.
 const SHARD_BITS: u32 = 6;
-/// What is lent for each change until its block is stored. An order needs about 700 bytes, but the allocator can
-/// return only a part of what the cache frees.
+/// What a change of an order needs until its block is stored.
+const NEEDED_BYTES: usize = 700;
+/// What is lent for it if possible, because the allocator can return only a part of what the cache frees.
 pub(super) const CHANGE_BYTES: usize = 1_100;
 /// So many changes need no memory of the cache: programs have that much in reserve.
 pub(super) const FEW_CHANGES: usize = 1 << 17;
@@ -80,11 +81,13 @@ impl MapCache {
     pub(crate) fn make_room<'k>(&self, keys: impl ExactSizeIterator<Item = &'k Hash>) {
         let mut updated = locked(&self.updated);
         *updated = None;
-        let lent = keys.len().saturating_sub(FEW_CHANGES);
-        let lent = lent.saturating_mul(CHANGE_BYTES) >> SHARD_BITS;
-        let limit = match lent <= self.share / 2 {
-            true => self.share - lent,
-            false => 0,
+        let changes = keys.len().saturating_sub(FEW_CHANGES);
+        let of_shard = |bytes: usize| changes.saturating_mul(bytes) >> SHARD_BITS;
+        // Values are about half of a full cache. Without the other half, the update would read and hash the whole map.
+        let limit = if of_shard(NEEDED_BYTES) <= self.share / 2 {
+            self.share - of_shard(CHANGE_BYTES).min(self.share / 5 * 2)
+        } else {
+            0
         };
         if !self.set_limit(limit) || limit == self.share {
             return;
@@ -160,7 +163,11 @@ impl MapCache {
         };
         let page = match stored {
             Some(stored) => Page::Branch(Branch::read(place, stored, hash)?),
-            None => self.bucket(place, leaves_of(&siblings.bucket(state, place)?)),
+            None => {
+                let pairs = siblings.bucket(state, place)?;
+                let leaves = leaves_of(&pairs);
+                Page::Bucket(self.bucket(place, &root_of_leaves(&leaves, place.depth), leaves))
+            }
         };
         place.expect(hash, &page.hash())?;
         if self.keeps(&page) {
@@ -169,20 +176,19 @@ impl MapCache {
         Ok(page)
     }
 
-    /// The bucket of these sorted leaves.
-    pub(super) fn bucket(&self, place: &Place, mut leaves: Vec<Leaf<'_>>) -> Page {
+    /// The bucket of these sorted leaves, whose subtree has this hash.
+    pub(super) fn bucket(&self, place: &Place, hash: &Hash, mut leaves: Vec<Leaf<'_>>) -> Bucket {
         if self.keeps_buckets() && place.number().is_some() && !self.is_roomy.load(Relaxed) {
             make_lean(&mut leaves);
         }
-        Page::Bucket(Bucket::new(&leaves, place.depth, &self.patterns))
+        Bucket::encode(hash, &leaves, &self.patterns)
     }
 
-    /// Replaces the page at `place`, and returns its hash.
-    pub(super) fn put(&self, place: &Place, page: &Page) -> Hash {
+    /// Replaces the page at `place`.
+    pub(super) fn put(&self, place: &Place, page: &Page) {
         if self.keeps(page) {
             self.change(place, |shard, at| shard.put(at, page));
         }
-        page.hash()
     }
 
     /// Keeps the verified value of a leaf that lacks it, if the bucket at `place` still has that leaf.

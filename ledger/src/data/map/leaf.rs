@@ -3,7 +3,8 @@
 use bytes::Bytes;
 
 use super::patterns::Patterns;
-use super::{bit, leaf_hash, node_hash, value_hash, value_key};
+use super::plan::{AtOnce, NodeHasher};
+use super::{LEAF, bit, leaf_hash, marked_as_leaf, side_by_side, value_hash, value_key};
 use crate::data::state::{StateError, StateRead};
 use crate::hash::Hash;
 
@@ -125,21 +126,41 @@ pub(super) fn split_at_bit<'a, 'v>(
 
 /// The hash of the subtree at `depth` that holds exactly `leaves`.
 pub(super) fn root_of_leaves(leaves: &[Leaf<'_>], depth: usize) -> Hash {
+    hash_leaves(&mut AtOnce, leaves, depth)
+}
+
+/// Like [`root_of_leaves`], with any hasher.
+pub(super) fn hash_leaves<H: NodeHasher>(
+    hasher: &mut H,
+    leaves: &[Leaf<'_>],
+    depth: usize,
+) -> H::Hash {
     match leaves {
-        [] => Hash::ZERO,
-        [leaf] => leaf.hash,
+        [] => hasher.known(Hash::ZERO),
+        [leaf] => hasher.known(leaf.hash),
         _ => {
             let (left, right) = split_at_bit(leaves, depth);
-            node_hash(
-                &root_of_leaves(left, depth + 1),
-                &root_of_leaves(right, depth + 1),
-            )
+            let left = hash_leaves(hasher, left, depth + 1);
+            let right = hash_leaves(hasher, right, depth + 1);
+            hasher.node(left, right)
         }
     }
 }
 
 /// The leaves of sorted pairs.
 pub(super) fn leaves_of(pairs: &[(Hash, Bytes)]) -> Vec<Leaf<'_>> {
-    let leaves = pairs.iter().map(|(key, value)| Leaf::new(*key, value));
-    leaves.collect()
+    /// The leaves that are hashed together. Their inputs fit into the processor's fastest cache.
+    const AT_ONCE: usize = 128;
+    let mut leaves = Vec::with_capacity(pairs.len());
+    for pairs in pairs.chunks(AT_ONCE) {
+        let input = |(key, value): &(Hash, Bytes)| side_by_side(key, &value_hash(value));
+        let hashes = LEAF.hash_blocks(&Vec::from_iter(pairs.iter().map(input)));
+        leaves.extend(pairs.iter().zip(hashes).map(|((key, value), hash)| Leaf {
+            key: *key,
+            hash: marked_as_leaf(hash),
+            value: Value::Plain(value),
+            is_lean: false,
+        }));
+    }
+    leaves
 }

@@ -17,6 +17,7 @@ mod fill;
 mod leaf;
 mod page;
 mod patterns;
+mod plan;
 mod progress;
 mod proof;
 mod read;
@@ -69,27 +70,38 @@ fn value_key(key: &Hash) -> Vec<u8> {
 
 /// The hash of a leaf.
 fn leaf_hash(key: &Hash, value_hash: &Hash) -> Hash {
-    let mut hash = LEAF.hash(&side_by_side(key, value_hash));
-    hash.0[0] |= LEAF_MARK;
-    hash
+    marked_as_leaf(LEAF.hash(&side_by_side(key, value_hash)))
 }
 
 /// The hash of a node.
 fn node_hash(left: &Hash, right: &Hash) -> Hash {
-    let mut hash = NODE.hash(&side_by_side(left, right));
+    marked_as_node(NODE.hash(&side_by_side(left, right)))
+}
+
+fn marked_as_leaf(mut hash: Hash) -> Hash {
+    hash.0[0] |= LEAF_MARK;
+    hash
+}
+
+fn marked_as_node(mut hash: Hash) -> Hash {
     hash.0[0] &= !LEAF_MARK;
     hash
 }
 
-/// The hash of a subtree from those of its halves. A single leaf moves up unchanged, and two empty
-/// halves give an empty subtree.
+/// The hash of a subtree from those of its halves.
 fn join(left: &Hash, right: &Hash) -> Hash {
+    moved_up(left, right).map_or_else(|| node_hash(left, right), |hash| *hash)
+}
+
+/// The hash of a subtree that needs no node. A single leaf moves up unchanged, and two empty halves give an empty
+/// subtree.
+fn moved_up<'h>(left: &'h Hash, right: &'h Hash) -> Option<&'h Hash> {
     if *left == Hash::ZERO && (*right == Hash::ZERO || is_leaf(right)) {
-        *right
+        Some(right)
     } else if *right == Hash::ZERO && is_leaf(left) {
-        *left
+        Some(left)
     } else {
-        node_hash(left, right)
+        None
     }
 }
 

@@ -18,6 +18,7 @@
 use bytes::Bytes;
 
 use super::leaf::{Leaf, PREFIX};
+use super::plan::{NodeHasher as _, Plan, Planned};
 use super::{Hash, KEY_BITS, join, shared_bits};
 use crate::data::keyspace;
 use crate::data::state::{StateError, StateRead};
@@ -174,6 +175,16 @@ pub(super) struct Branch {
     stored: Bytes,
 }
 
+/// The new hashes of a branch, at their indexes in the page format.
+#[derive(Debug, Default)]
+pub(super) struct ChangedHashes([Option<Planned>; 2 * WIDTH]);
+
+impl ChangedHashes {
+    pub(super) fn set_subtree(&mut self, slot: usize, hash: Planned) {
+        self.0[WIDTH + slot] = Some(hash);
+    }
+}
+
 impl Branch {
     /// A branch whose subtrees are all empty.
     pub(super) fn empty() -> Branch {
@@ -241,29 +252,41 @@ impl Branch {
         self.at(WIDTH + slot)
     }
 
-    /// This branch with other hashes for some subtrees.
-    pub(super) fn with(&self, changed: impl IntoIterator<Item = (usize, Hash)>) -> Branch {
-        let (mut hashes, bitmap) = ([Hash::ZERO; 2 * WIDTH], self.bitmap);
-        hashes[1] = self.root;
-        let held = (2..2 * WIDTH).filter(|at| bitmap & (0x8000_0000 >> at) != 0);
-        for (at, hash) in held.zip(self.stored[BRANCH_HEAD..].as_chunks().0) {
-            hashes[at] = Hash(*hash);
+    /// The branch with these subtrees.
+    pub(super) fn from_subtrees(subtrees: impl IntoIterator<Item = (usize, Hash)>) -> Branch {
+        let mut plan = Plan::default();
+        let mut changed = ChangedHashes::default();
+        for (slot, hash) in subtrees {
+            changed.set_subtree(slot, plan.known(hash));
         }
-        let mut touched = [false; 2 * WIDTH];
-        for (slot, hash) in changed {
-            touched[WIDTH + slot] = true;
-            hashes[WIDTH + slot] = hash;
-        }
+        let empty = Branch::empty();
+        empty.plan_above(&mut changed, &mut plan);
+        plan.compute();
+        empty.with(&changed, &plan)
+    }
+
+    /// Adds the hashes above the changed subtrees, and returns that of the whole.
+    pub(super) fn plan_above(&self, changed: &mut ChangedHashes, plan: &mut Plan) -> Planned {
+        let hashes = &mut changed.0;
         for at in (1..WIDTH).rev() {
-            touched[at] = touched[2 * at] || touched[2 * at + 1];
-            if touched[at] {
-                hashes[at] = join(&hashes[2 * at], &hashes[2 * at + 1]);
+            if hashes[2 * at].is_some() || hashes[2 * at + 1].is_some() {
+                let half = |at: usize| hashes[at].unwrap_or_else(|| plan.known(self.at(at)));
+                let [left, right] = [2 * at, 2 * at + 1].map(half);
+                hashes[at] = Some(plan.join(left, right));
             }
         }
+        hashes[1].unwrap_or_else(|| plan.known(self.root))
+    }
+
+    /// This branch with the hashes that `plan` has computed.
+    pub(super) fn with(&self, changed: &ChangedHashes, plan: &Plan) -> Branch {
+        let hash =
+            |at: usize| changed.0[at].map_or_else(|| self.at(at), |planned| *plan.hash(planned));
         let mut bytes = [0; BRANCH_HEAD + Hash::LEN * (2 * WIDTH - 2)];
         let (mut bitmap, mut len) = (0u32, BRANCH_HEAD);
-        for (at, hash) in hashes.iter().enumerate().skip(2) {
-            if *hash != Hash::ZERO {
+        for at in 2..2 * WIDTH {
+            let hash = hash(at);
+            if hash != Hash::ZERO {
                 bitmap |= 0x8000_0000 >> at;
                 bytes[len..len + Hash::LEN].copy_from_slice(hash.as_bytes());
                 len += Hash::LEN;
@@ -274,7 +297,7 @@ impl Branch {
         let mut stored = Bytes::from_owner(bytes);
         stored.truncate(len);
         Branch {
-            root: hashes[1],
+            root: hash(1),
             bitmap,
             stored,
         }

@@ -155,7 +155,7 @@ impl Search<'_> {
             }
             Page::Bucket(bucket) => {
                 for &at in positions {
-                    let Some(leaf) = bucket.leaves().find(|leaf| leaf.matches(&keys[at])) else {
+                    let Some(leaf) = bucket.leaf_matching(&keys[at]) else {
                         continue;
                     };
                     match leaf.cached(&self.cache.patterns, &keys[at]) {

@@ -182,7 +182,7 @@ impl Shard {
         self.other_bytes += ENTRY_BYTES
             + match page {
                 Page::Branch(_) => BRANCH_BYTES,
-                Page::Bucket(bucket) => bucket.0.len(),
+                Page::Bucket(bucket) => bucket.allocated_bytes(),
             };
         self.others.insert((place, page.hash()), page.clone());
     }

@@ -1,6 +1,8 @@
-//! The cached buckets below one branch, one after another in pieces of one size.
+//! The cached buckets below one branch.
 //!
-//! Allocations that grow with their buckets are rounded up by a tenth, and leave gaps that nothing else fits into.
+//! A bucket that has whole keys is from a cache with plenty of room. It keeps its own allocation, so that a read copies
+//! nothing and a change moves no other bucket. Lean buckets lie one after another in pieces of one size, because
+//! allocations that grow with their buckets are rounded up, and leave gaps that nothing else fits into.
 
 use std::ops::Range;
 
@@ -16,13 +18,48 @@ pub(super) const PIECE: usize = 1_280;
 pub(super) struct Siblings {
     #[expect(clippy::vec_box, reason = "each piece is an allocation of its own")]
     pieces: Vec<Box<[u8; PIECE]>>,
+    /// Those of the buckets in the pieces.
     sizes: [Sizes; WIDTH],
+    separate: Option<Box<Separate>>,
+}
+
+/// The buckets that have their own allocations.
+#[derive(Debug, Default)]
+struct Separate {
+    buckets: [Option<Bucket>; WIDTH],
+    /// The memory of all, and the bytes of their [`Details`].
+    bytes: usize,
+    detail_bytes: [usize; 2],
+}
+
+impl Separate {
+    fn set(&mut self, slot: usize, bucket: Option<Bucket>) {
+        let sizes = |bucket: &Option<Bucket>| {
+            bucket.as_ref().map_or([0; 3], |bucket| {
+                let sizes = bucket.sizes();
+                [
+                    bucket.allocated_bytes(),
+                    sizes.keys.into(),
+                    sizes.values.into(),
+                ]
+            })
+        };
+        let before = sizes(&self.buckets[slot]);
+        let after = sizes(&bucket);
+        let [keys, values] = &mut self.detail_bytes;
+        for (at, counter) in [&mut self.bytes, keys, values].into_iter().enumerate() {
+            *counter = *counter + after[at] - before[at];
+        }
+        self.buckets[slot] = bucket;
+    }
 }
 
 impl Siblings {
     /// The memory that they take.
     pub(super) fn bytes(&self) -> usize {
-        self.pieces.len() * (PIECE + size_of::<usize>())
+        let separate = self.separate.as_ref();
+        let separate = separate.map_or(0, |separate| size_of::<Separate>() + separate.bytes);
+        separate + self.pieces.len() * (PIECE + size_of::<usize>())
     }
 
     /// The bytes of these details.
@@ -31,18 +68,38 @@ impl Siblings {
             Details::Keys => usize::from(sizes.keys),
             Details::Values => usize::from(sizes.values),
         };
-        self.sizes.iter().map(of).sum()
+        let separate = self.separate.as_ref();
+        let separate = separate.map_or(0, |separate| separate.detail_bytes[details as usize]);
+        separate + self.sizes.iter().map(of).sum::<usize>()
     }
 
-    /// A copy of a bucket, so that its reader needs no lock.
+    /// A bucket that its reader can use without a lock.
     pub(super) fn get(&self, slot: usize) -> Option<Bucket> {
-        let (start, len) = (self.start(slot), usize::from(self.sizes[slot].all));
-        (len > 0).then(|| Bucket(self.read(start, start + len)))
+        let len = usize::from(self.sizes[slot].all);
+        if len == 0 {
+            return self.separate.as_ref()?.buckets[slot].clone();
+        }
+        let start = self.start(slot);
+        Some(Bucket(self.read(start, start + len).into()))
     }
 
     /// Replaces or removes a bucket.
     pub(super) fn set(&mut self, slot: usize, bucket: Option<&Bucket>) {
-        let new = bucket.map_or(&[][..], |bucket| &bucket.0);
+        if bucket.is_some_and(|bucket| bucket.sizes().keys > 0) {
+            self.separate
+                .get_or_insert_default()
+                .set(slot, bucket.cloned());
+            return self.set_in_pieces(slot, None);
+        }
+        if let Some(separate) = &mut self.separate {
+            separate.set(slot, None);
+        }
+        self.separate.take_if(|separate| separate.bytes == 0);
+        self.set_in_pieces(slot, bucket);
+    }
+
+    fn set_in_pieces(&mut self, slot: usize, bucket: Option<&Bucket>) {
+        let new = bucket.map_or(&[][..], |bucket| &bucket.0[..]);
         let (start, end) = (self.start(slot), self.start(slot + 1));
         if start + new.len() != end {
             let behind = end..self.start(WIDTH);

@@ -72,7 +72,7 @@ impl UpperPage {
                 slots.push((slot, hash));
             }
         }
-        Ok(Branch::empty().with(slots).stored())
+        Ok(Branch::from_subtrees(slots).stored())
     }
 
     /// Its number, if it is at depth 16. Computing all those pages would read the whole map.
@@ -87,9 +87,7 @@ impl UpperPage {
 
     /// The stored form of the page with these subtrees.
     pub fn with_subtrees(hashes: [Hash; WIDTH]) -> Bytes {
-        Branch::empty()
-            .with(hashes.into_iter().enumerate())
-            .stored()
+        Branch::from_subtrees(hashes.into_iter().enumerate()).stored()
     }
 
     fn place(self) -> Place {

@@ -3,7 +3,10 @@
 //! A [`Domain`] is BLAKE3 in keyed mode with the key BLAKE3(tag): one compression for short inputs, and
 //! no two domains can be confused. BLAKE3's `derive_key` mode would hash the tag again before each input.
 //! Entry ids, body hashes and document hashes are plain BLAKE3, so that anybody can compute them with
-//! `b3sum`. The trees in `log` have the prefixes of RFC 9162 instead of a domain.
+//! `b3sum`. The trees in `log` have the prefixes of RFC 9162 instead of a domain. `lanes` hashes many inputs
+//! at once.
+
+mod lanes;
 
 use std::cmp::Ordering;
 use std::fmt;
