@@ -374,16 +374,17 @@ mod tests {
 
     use super::*;
     use crate::api::Callers;
-    use crate::api::limits::calls::Supply;
 
     fn public(pages: axum::Router) -> Arc<Listener> {
         let dispatcher = Dispatcher::new(Callers::Public, Routes::default(), pages, Arc::default());
-        let (supply, delay) = (Supply::of_listener(), Default::default());
         Arc::new(Listener {
             slots: Arc::default(),
             tls: None,
             clients: None,
-            public: Some(Arc::new(ListenerCalls { supply, delay })),
+            public: Some(Arc::new(ListenerCalls::new(
+                Default::default(),
+                Default::default(),
+            ))),
             dispatcher: Arc::new(dispatcher),
         })
     }

@@ -60,7 +60,7 @@ pub use self::http::site::Site;
 use self::http::{probes, site, tiles};
 use self::limits::MAX_REQUEST;
 pub use self::limits::address::Proxies;
-use self::limits::calls::{ListenerCalls, Supply};
+use self::limits::calls::ListenerCalls;
 use self::limits::connections::ConnectionSlots;
 use self::limits::pools::SchedulingDelay;
 pub use self::limits::pools::{self, WorkerPools};
@@ -163,13 +163,14 @@ impl ApiServer {
         if let Ok(member) = self.config.member() {
             dispatcher = dispatcher.of_member(member.raft_id);
         }
+        let connections = self.metrics.connections(callers.name());
         let (dispatcher, public) = match callers {
             Callers::Public => {
                 let dispatcher = dispatcher
                     .with_pools(self.pools.clone(), delay.clone())
                     .with_http(api);
-                let (supply, delay) = (Supply::of_listener(), delay.clone());
-                (dispatcher, Some(Arc::new(ListenerCalls { supply, delay })))
+                let calls = ListenerCalls::new(delay.clone(), connections.clone());
+                (dispatcher, Some(Arc::new(calls)))
             }
             _ => (dispatcher, None),
         };
@@ -182,7 +183,6 @@ impl ApiServer {
             (_, Some(tls), Some(clients)) => Some(tls.acceptor_for(clients.clone())?),
             (_, None, Some(_)) => anyhow::bail!("{} are served over TLS only", callers.name()),
         };
-        let connections = self.metrics.connections(callers.name());
         let listener = Listener {
             slots: Arc::new(ConnectionSlots::new(self.proxies.clone(), connections)),
             tls,

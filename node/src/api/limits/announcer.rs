@@ -207,8 +207,7 @@ mod tests {
 
     #[tokio::test]
     async fn reading_pauses_once_for_a_lower_number() {
-        let (supply, delay) = (Supply::of_listener(), Default::default());
-        let listener = Arc::new(ListenerCalls { supply, delay });
+        let listener = Arc::new(ListenerCalls::new(Default::default(), Default::default()));
         let calls = Arc::new(ConnectionCalls::new(
             Arc::new(Supply::of_address()),
             listener,

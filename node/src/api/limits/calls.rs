@@ -10,12 +10,16 @@
 //! connections are told to make only four calls (`announcer`). The supplies bound the memory of
 //! clients that do not listen, and of calls that were already on their way.
 //!
+//! That reaction comes too late if the node stalls just as a surge begins, because all clients then send what they
+//! may. So the limit also falls with the number of open connections, before any call arrives.
+//!
 //! A fixed limit does not do: at 4, Java's HTTP client fails at the fifth call, and at 128, the scenario `surge` got a
 //! third fewer useful answers. hyper cannot change the limit, so a layer below it does, and the versions of hyper and
 //! h2 are pinned.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
+use prometheus_client::metrics::gauge::Gauge;
 use tokio::sync::{OnceCell, OwnedSemaphorePermit, Semaphore};
 use tokio::time::Instant;
 use tonic::Status;
@@ -27,6 +31,12 @@ use crate::api::errors::overloaded;
 pub const MOST_CALLS: u32 = 128;
 /// The calls that a connection can have whatever others do.
 pub const OWN_CALLS: u32 = 4;
+
+/// With more open connections, a listener is crowded.
+const CROWD: u32 = 256;
+/// The calls that the connections of a crowd together may make at once, unless that leaves each fewer than its own. A
+/// node answers them in about half a second.
+const CALLS_OF_CROWD: u32 = 8_192;
 
 /// Places for the calls beyond a connection's own.
 #[derive(Debug)]
@@ -80,6 +90,27 @@ impl Supply {
 pub struct ListenerCalls {
     pub supply: Supply,
     pub delay: SchedulingDelay,
+    /// The number of open connections.
+    pub connections: Gauge,
+}
+
+impl ListenerCalls {
+    pub fn new(delay: SchedulingDelay, connections: Gauge) -> Self {
+        Self {
+            supply: Supply::of_listener(),
+            delay,
+            connections,
+        }
+    }
+
+    /// The share of one connection. It is a power of two, so that it is rarely announced anew.
+    fn share(&self) -> u32 {
+        let connections = u32::try_from(self.connections.get()).unwrap_or(0);
+        if connections <= CROWD {
+            return MOST_CALLS;
+        }
+        (CALLS_OF_CROWD / connections.next_power_of_two()).max(OWN_CALLS)
+    }
 }
 
 /// The calls of one public connection.
@@ -106,7 +137,9 @@ impl ConnectionCalls {
     pub fn allowed(&self) -> u32 {
         let is_busy = self.listener.delay.rejects(Work::Export);
         let shared = self.listener.supply.allowed(is_busy);
-        shared.min(self.address.allowed(is_busy))
+        shared
+            .min(self.address.allowed(is_busy))
+            .min(self.listener.share())
     }
 
     /// A place for a call that has just arrived.
@@ -158,10 +191,10 @@ mod tests {
     use super::*;
 
     fn listener() -> Arc<ListenerCalls> {
-        Arc::new(ListenerCalls {
-            supply: Supply::of_listener(),
-            delay: SchedulingDelay::default(),
-        })
+        Arc::new(ListenerCalls::new(
+            SchedulingDelay::default(),
+            Gauge::default(),
+        ))
     }
 
     fn alone(listener: &Arc<ListenerCalls>) -> ConnectionCalls {
@@ -201,6 +234,15 @@ mod tests {
         for expected in [8, 16, 32, 64, 128, 128] {
             tokio::time::advance(Duration::from_secs(1)).await;
             assert_eq!(other.allowed(), expected);
+        }
+    }
+
+    #[test]
+    fn many_connections_get_fewer_calls_before_any_call_arrives() {
+        let listener = listener();
+        for (connections, allowed) in [(1, 128), (256, 128), (257, 16), (1_000, 8), (5_000, 4)] {
+            listener.connections.set(connections);
+            assert_eq!(alone(&listener).allowed(), allowed, "{connections}");
         }
     }
 

@@ -292,10 +292,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_small_answer_keeps_the_place_of_its_call_until_it_is_sent() {
-        let listener = Arc::new(ListenerCalls {
-            supply: Supply::of_listener(),
-            delay: Default::default(),
-        });
+        let listener = Arc::new(ListenerCalls::new(Default::default(), Default::default()));
         let calls = ConnectionCalls::new(Arc::new(Supply::of_address()), listener);
         let call = client().with_place(calls.admit().unwrap());
         let _others: Vec<_> = std::iter::from_fn(|| calls.admit().ok()).collect();
