@@ -24,6 +24,7 @@ use anyhow::{Context as _, anyhow, bail};
 use cairn_load::LoadGenerator;
 use cairn_proto::http::Route;
 use clap::Args;
+use rustix::process::Signal;
 
 use crate::harness::cairn::Cairn;
 use crate::harness::cluster::{self, Cluster};
@@ -32,6 +33,7 @@ use crate::harness::installation;
 use crate::harness::institutions;
 use crate::harness::layout::Layout;
 use crate::harness::ports::PortBlock;
+use crate::harness::process;
 use crate::harness::programs::Programs;
 use crate::harness::signals::interrupted;
 use crate::scene::Scene;
@@ -87,6 +89,9 @@ pub struct Options {
     /// Connect all clients except the operator over TLS, as first-time visitors
     #[arg(long, conflicts_with = "strangers")]
     tls: bool,
+    /// Stop the node for one second when each load level begins
+    #[arg(long)]
+    stall: bool,
     /// How many documents per second offices record during the run
     #[arg(long, default_value_t = 100, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=2_000))]
     writes: u32,
@@ -223,7 +228,13 @@ async fn measure(mut scene: Scene, cluster: &mut Cluster, options: &Options) -> 
             load.offices(options.writes.into(), SubmitCall::One),
             load.operator(),
         ];
-        let measured = load.together(generators, time).await?;
+        let stall = async {
+            if options.stall {
+                stall_at_onset(load.pid()).await?;
+            }
+            Ok(())
+        };
+        let (measured, ()) = tokio::try_join!(load.together(generators, time), stall)?;
         let share = format!("{} of the peak", percent(measured.rate() / peak));
         let citizens = format!("{times} × the peak: citizens");
         let names = [citizens.as_str(), "gates", "offices", "the operator"];
@@ -235,6 +246,14 @@ async fn measure(mut scene: Scene, cluster: &mut Cluster, options: &Options) -> 
         );
     }
     Ok(())
+}
+
+/// Stops a process for one second, just before the generators make their first calls.
+async fn stall_at_onset(pid: u32) -> anyhow::Result<()> {
+    tokio::time::sleep(cairn_load::LEAD).await;
+    process::signal(pid, Signal::STOP)?;
+    tokio::time::sleep(Duration::from_secs(1)).await;
+    process::signal(pid, Signal::CONT)
 }
 
 /// The node's peak beside the limit. What is returned is the one that it has while offices write: all

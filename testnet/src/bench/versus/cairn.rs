@@ -35,7 +35,7 @@ pub(super) async fn run(
         let other = other.context("there is no other member")?.ports.offices;
         let count = MESSAGES_PER_SECOND * usize::try_from(time.as_secs())?;
         let at = node.context("the leader is no member")?.ports.offices;
-        let entries = authors.sign(layout, count + count * 3 / 4)?;
+        let entries = authors.sign(layout, count + count / 2)?;
         let (single, streamed) = entries.split_at(count);
         let system = System {
             at,

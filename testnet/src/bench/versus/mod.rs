@@ -66,7 +66,7 @@ pub struct Options {
     /// Instead, create this many names in transactions, and then change each of them
     #[arg(long, value_name = "N", conflicts_with_all = ["leader_apart", "grow", "authors"], value_parser = clap::value_parser!(u32).range(1_000..=1_000_000))]
     register: Option<u32>,
-    /// With --register: also measure the optimised binaries in this directory, which write one entry for each name
+    /// With --register: also measure the optimised binaries in this directory, on a ledger of edition 10
     #[arg(long, value_name = "DIR", requires = "register")]
     baseline: Option<PathBuf>,
 }
@@ -144,6 +144,9 @@ async fn compare(layout: &Layout, programs: &Programs, options: &Options) -> any
     });
     row("appends a second, 256 under way", &ours, &theirs, |run| {
         run.rate
+    });
+    row("the same, sent to a follower", &ours, &theirs, |run| {
+        run.follower_rate
     });
     row("a stream, and transactions", &ours, &theirs, |run| {
         run.batched_rate

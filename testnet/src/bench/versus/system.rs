@@ -22,7 +22,7 @@ pub(super) const VALUE_BYTES: usize = 512;
 pub(super) const IN_FLIGHT: usize = 256;
 const CONNECTIONS: usize = 32;
 /// Messages that are made for each second of a run: more than either system takes.
-pub(super) const MESSAGES_PER_SECOND: usize = 30_000;
+pub(super) const MESSAGES_PER_SECOND: usize = 50_000;
 /// Nobody gives up here.
 const TIMEOUT: Duration = Duration::from_secs(20);
 /// Until a cluster has a leader.
@@ -37,6 +37,8 @@ pub(super) struct Run {
     pub(super) alone: Duration,
     /// Appends a second, with [`IN_FLIGHT`] under way.
     pub(super) rate: f64,
+    /// The same, sent to a follower.
+    pub(super) follower_rate: f64,
     /// The same in a stream, or in transactions of several puts.
     pub(super) batched_rate: f64,
     /// Processor time of all nodes for one of them.
@@ -118,7 +120,7 @@ pub(super) fn median_latency(tally: &Tally) -> anyhow::Result<Duration> {
 }
 
 impl System {
-    /// `batched` measures the rate of batches. `kill` ends the leader, which this is; then the node at `other` is asked.
+    /// `batched` measures the rate of batches. `kill` ends the leader, which this is. `other` is the address of a follower.
     pub(super) async fn measure(
         &self,
         time: Duration,
@@ -142,18 +144,20 @@ impl System {
         let appends = u32::try_from(tally.answered())?;
         let work = (used() - before) / appends;
         let leaders_work = (cpu::time_of(self.leader) - leader_before) / appends;
+        let other = System {
+            at: other,
+            ..self.clone()
+        };
+        let forwarded = other.append_singly(time).await?;
         let batched_rate = batched.await?;
         apart.map_or(Ok(()), IsolatedLeader::end)?;
         // Until all nodes have what was recorded last.
         sleep(Duration::from_secs(1)).await;
         kill()?;
-        let other = System {
-            at: other,
-            ..self.clone()
-        };
         Ok(Run {
             alone,
             rate: tally.within as f64 / time.as_secs_f64(),
+            follower_rate: forwarded.within as f64 / time.as_secs_f64(),
             batched_rate,
             work,
             leaders_work,

@@ -44,7 +44,7 @@ struct Run<'a> {
     figures: Figures,
 }
 
-/// With a `baseline`, runs its node and its CLI, on a ledger of the last edition without transactions.
+/// With a `baseline`, runs its node and its CLI, on a ledger of the edition of release 0.2.0.
 pub(super) async fn run(
     layout: &Layout,
     programs: &Programs,
@@ -58,7 +58,7 @@ pub(super) async fn run(
         node: measured.node.clone(),
         cairn: programs.cairn.clone(),
     };
-    let edition = baseline.map(|_| TRANSACTIONS.first_edition() - 1);
+    let edition = baseline.map(|_| TRANSACTIONS.first_edition());
     let authors = Authors::new(2);
     let mut cluster = authors
         .create_cluster_in(edition, layout, &founders, PortBlock::reserve(NODES)?)
@@ -96,7 +96,7 @@ pub(super) async fn run(
 }
 
 impl Run<'_> {
-    /// The canonical bytes of the entries that write these values: transactions of `writes`, or single entries.
+    /// The canonical bytes of the transactions that write these values, `writes` in each.
     fn sign(
         &self,
         key: &SigningKey,
@@ -120,11 +120,6 @@ impl Run<'_> {
             if_version: None,
         };
         let puts = Vec::from_iter(self.workload.names.iter().zip(values).map(put));
-        if !TRANSACTIONS.is_in(self.chain.genesis.rules_version) {
-            let named_value =
-                |put: &Put| Ok(sign(put.draft(&self.chain.id, &author.0, key, version)?));
-            return puts.iter().map(named_value).collect();
-        }
         let writer = Writer::new(self.chain.id, author, key);
         let transaction = |puts: &[Put]| {
             let prepared = puts.iter().map(|put| writer.prepare(put, version));

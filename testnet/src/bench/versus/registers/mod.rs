@@ -1,4 +1,4 @@
-//! Compares transactions of 100 writes with etcd's, and with the single entries of an earlier release.
+//! Compares transactions of 100 writes with etcd's, and with those of an earlier release.
 //!
 //! Each system creates the same names with the same random values, and then changes every name. Each write has its
 //! expected version. The requests are prepared in advance; the rows for `cairn kv put` include the client's work.
