@@ -106,6 +106,11 @@ class Vectors(LimitedTest):
         for (_, expected), said in zip(cases, verdicts(chain_id, [text for text, _ in cases])):
             self.assertRegex(said, expected)
 
+    def test_the_edition_selects_the_equation_of_signatures(self) -> None:
+        for case in vectors("signatures.json")["receipts"]:
+            expected = "^verified" if case["valid"] else "^NOT VERIFIED: a signature is invalid"
+            self.assert_verdicts(case["chain_id"], [(case["file"].encode(), expected)])
+
     def test_valid_receipts(self) -> None:
         first = f"^verified: entry {FORMATS['receipt']['entry_id']}, .* epoch 0 by 2025-11-22T08:26:45.400Z$"
         in_a_mail = b"\xef\xbb\xbf\r\n" + self.example.replace(b"\n", " \u3000\r\n".encode())

@@ -77,7 +77,7 @@ pub use crate::core::lag::Lag;
 pub use crate::core::self_repair::{RepairHost, SelfRepair};
 pub use crate::core::start::check_log_has;
 pub use crate::core::status::{CoreStatus, PeerView};
-pub use crate::core::submission::{EntryReport, NotAdmitted, SubmitOutcome};
+pub use crate::core::submission::{EntryReport, SubmitOutcome};
 pub use crate::cosign::CosignError;
 pub use crate::cosign::stored_epochs;
 pub use crate::damage::{DataError, is_damage, is_disk_full};
@@ -87,6 +87,7 @@ pub use crate::meter::Meter;
 pub use crate::network::{
     Clock, Inbound, Lane, MAX_FRAME_BYTES, Network, NetworkError, SystemClock,
 };
+pub use crate::ordering::admission::NotAdmitted;
 pub use crate::peers::key_proof::WrongSetting;
 pub use crate::peers::quorum::{Cosigners, Quorum};
 pub use crate::pending::rejected::SubmitRejected;

@@ -145,6 +145,8 @@ pub const TRANSACTIONS: Feature = Feature::since(10);
 /// Every member's node tells the others the height that it has signed. So a node can confirm that a read of a register
 /// or a document sees every certified write.
 pub const LINEARIZABLE_READS: Feature = Feature::since(11);
+/// The signatures of entries follow the cofactored equation, so nodes verify them in batches.
+pub(crate) const COFACTORED_SIGNATURES: Feature = Feature::since(11);
 
 /// The edition of a block, as rules see it. It cannot be compared, so a rule has to name a feature.
 #[derive(Debug, Clone, Copy)]

@@ -330,7 +330,7 @@ impl Ledger {
 
     /// The next block, not committed.
     pub(crate) fn apply(&self, proposal: &v1::Proposal) -> Result<Applied, ApplyError> {
-        let proposal = Proposal::of(&self.chain, proposal.clone(), &|_| false);
+        let proposal = Proposal::of(&self.chain, proposal.clone());
         apply::apply(&self.chain, &self.state, self.caches(), &proposal, PLACE)
     }
 

@@ -195,7 +195,8 @@ impl Node {
             map: &self.cache,
             rosters: &RosterTagCache::new(&[0; 32]),
         };
-        let proposal = apply::Proposal::read(&self.chain, &payload, &|_| true);
+        let proposal = apply::Proposal::read(&self.chain, &payload, &|_| None)
+            .trusted_in(self.chain.genesis.rules_version);
         let applied = apply::apply(
             &self.chain,
             &self.store,

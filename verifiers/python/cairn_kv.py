@@ -128,7 +128,7 @@ def check_entry(version: Message, header: Message, trace: Trace) -> Message:
     """Step 5. Returns the envelope."""
     state, entry = version.state, version.entry
     which = f"version {state.version}"
-    entry_id = check_signed(entry, entry.body, header.chain_id, trace)
+    entry_id = check_signed(entry, entry.body, header, trace)
     require(entry_id == state.entry_id, "12", f"{which} has another entry")
     require(state.leaf_index < header.tree_size, "12", f"{which} is newer than the checkpoint of its page")
     require(not entry.values, "12", f"the entry of {which} has values")

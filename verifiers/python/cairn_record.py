@@ -281,7 +281,7 @@ def _read_entry(
     leaf = hash_leaf(inclusion.parent_hash, signed)
     is_there = is_in_tree(leaf, index, header.tree_size, inclusion.path, header.log_root, sha256)
     require(is_there and len(inclusion.parent_hash) == 32, "14", f"an entry is not leaf {index} of the certified log")
-    entry_id = check_signed(signed, b"", header.chain_id, _no_trace)
+    entry_id = check_signed(signed, b"", header, _no_trace)
 
     envelope = decode("Envelope", signed.envelope)
     require(signed.body, "14", f"the body of leaf {index} is missing")

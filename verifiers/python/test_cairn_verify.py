@@ -99,7 +99,7 @@ class ReceiptTest(unittest.TestCase):
             envelope = encode({**fields, **change})
             proof = Message(receipt=Message(envelope=envelope, signatures=[]), body=b"")
             with self.subTest(change=change), self.assertRaisesRegex(InvalidProof, reason):
-                cairn_verify.check_entry(proof, CHAIN_ID, lambda *_: None)
+                cairn_verify.check_entry(proof, Message(chain_id=CHAIN_ID, rules_version=1), lambda *_: None)
 
     def envelope(self) -> bytes:
         return decode("ProofFile", self.message).receipt.envelope

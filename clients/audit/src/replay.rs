@@ -146,7 +146,9 @@ fn lost_thread(error: JoinError) -> Failure {
 /// it ahead of [`Replayer::block`].
 pub fn verified_proposal(chain: &Chain, block: &v1::Block) -> Proposal {
     let proposal = block.proposal.clone().unwrap_or_default();
-    Proposal::of(chain, proposal, &|_| false)
+    // The header is not verified yet. If it has a wrong edition, `apply` verifies the signatures again.
+    let header = v1::Header::decode(block.header.clone()).unwrap_or_default();
+    Proposal::of(chain, proposal).verified_in(header.rules_version, chain)
 }
 
 /// Applies blocks by the ledger's rules. Its caches are bounded, and valid for every state.

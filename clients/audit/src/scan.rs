@@ -398,8 +398,9 @@ impl<'a> Reader<'a> {
         if !plan.filter.admits_signers(&author, &approvers) {
             return Ok(None);
         }
-        let (header, chain_id) = (self.cursor.header(), &plan.session.chain.id);
-        let verified = admission::verify_signatures(chain_id, &signed.envelope, &signed.signatures);
+        let header = self.cursor.header();
+        let verified =
+            admission::verify_recorded_signatures(header, &signed.envelope, &signed.signatures);
         if verified.is_err() || !is_signed {
             let why = format!("a signature of entry {} is missing or wrong", entry.id);
             return Err(plan.unproven(header.height, why));

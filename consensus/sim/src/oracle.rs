@@ -99,7 +99,7 @@ impl Oracle {
                 Acknowledged {
                     by,
                     id: entry.id,
-                    signed_hash: entry.signed_hash,
+                    signed_hash: entry.signed_hash(),
                     height: status.height,
                     leaf_index: status.leaf_index,
                 },
@@ -120,7 +120,7 @@ impl Oracle {
                 self.retry(&world, (name, *number), entry, &rng).await;
             }
             let entry = world.ledger.evidence(name, number);
-            let (id, signed_hash) = (entry.id, entry.signed_hash);
+            let (id, signed_hash) = (entry.id, entry.signed_hash());
             loop {
                 let running = world.asked();
                 let Some((node, core)) = rng.pick(&running) else {

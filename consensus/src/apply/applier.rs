@@ -7,11 +7,13 @@
 
 use std::sync::{Arc, Mutex};
 
+use bytes::Bytes;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::data::records;
 use cairn_ledger::data::state::Writes;
 use cairn_ledger::engine::apply::{self, Place, Proposal, RuleCaches};
-use cairn_ledger::hash::Hash;
+use cairn_ledger::hash;
+use cairn_proto::v1;
 use cairn_storage::{LogStore, StateStore};
 use openraft::EntryPayload;
 
@@ -19,7 +21,6 @@ use super::read_ahead::read_ahead;
 use crate::cosign::Cosigner;
 use crate::damage::DataError;
 use crate::ledger_state::LedgerState;
-use crate::pending::admitted::AdmittedCache;
 use crate::pending::queue::Queue;
 use crate::pending::tracker::Tracker;
 use crate::pending::waiting_time;
@@ -52,7 +53,6 @@ pub(crate) struct Applier {
     chain: Arc<Chain>,
     store: Arc<StateStore>,
     rule_caches: RuleCaches,
-    admitted: Arc<AdmittedCache>,
     tracker: Arc<Tracker>,
     cosigner: Arc<Cosigner>,
     ledger: Arc<LedgerState>,
@@ -93,7 +93,6 @@ impl Applier {
     pub(crate) fn open(
         chain: Arc<Chain>,
         ledger: Arc<LedgerState>,
-        admitted: Arc<AdmittedCache>,
         tracker: Arc<Tracker>,
         cosigner: Arc<Cosigner>,
         queue: Arc<Queue>,
@@ -109,7 +108,6 @@ impl Applier {
             store,
             ledger,
             rule_caches: RuleCaches::new(&secret()),
-            admitted,
             tracker,
             cosigner,
             queue,
@@ -133,17 +131,29 @@ impl Applier {
         let content = match entry.payload {
             EntryPayload::Blank => Content::Nothing,
             EntryPayload::Membership(membership) => Content::Membership(membership),
-            EntryPayload::Normal(payload) => {
-                let known = |signed_hash: &Hash| self.admitted.contains(signed_hash);
-                Content::Block {
-                    proposal: Box::new(Proposal::read(&self.chain, &payload.0, &known)),
-                    bytes: payload.0.len() as u64,
-                }
-            }
+            EntryPayload::Normal(payload) => Content::Block {
+                proposal: Box::new(self.read_proposal(&payload.0)),
+                bytes: payload.0.len() as u64,
+            },
         };
         ReadEntry {
             log_id: entry.log_id,
             content,
+        }
+    }
+
+    fn read_proposal(&self, payload: &Bytes) -> Proposal {
+        let has_pending = self.tracker.pending() > 0 || !self.queue.is_idle();
+        let known = |signed: &v1::SignedEntry| {
+            let id = has_pending.then(|| hash::plain(&signed.envelope))?;
+            let pending = self.queue.get(&id).or_else(|| self.tracker.get(&id))?;
+            Some(pending.admitted.clone())
+        };
+        let proposal = Proposal::read(&self.chain, payload, &known);
+        // The block almost always has the edition of the newest one. Apply reports a failed read.
+        match records::tip(&*self.store) {
+            Ok(Some(tip)) => proposal.verified_in(tip.header.rules_version, &self.chain),
+            Ok(None) | Err(_) => proposal,
         }
     }
 

@@ -71,7 +71,12 @@ impl Installer {
         self.snapshots.installed(height, position, certificate)?;
         let decided =
             |id: &Hash| matches!(records::entry_outcome(&*self.ledger.store, id), Ok(Some(_)));
-        let ids: Vec<_> = self.tracker.all().iter().map(|entry| entry.id).collect();
+        let ids: Vec<_> = self
+            .tracker
+            .all()
+            .iter()
+            .map(|entry| entry.admitted.id)
+            .collect();
         let decided = ids.into_iter().filter(decided);
         self.tracker.installed(decided);
         tracing::info!(height, "a snapshot of the state was installed");

@@ -6,6 +6,7 @@
 //!
 //! - `config`: what a start needs, and why it fails.
 //! - `start`: opens the disks and starts Raft. `tasks` spawns every task, and `shared` holds the result.
+//! - `admit`: checks the entries of clients, in groups.
 //! - `submission`: what a client is told about an entry that it submits.
 //! - `catch_up`: when a node that has started may serve the current state.
 //! - `compact`: shortens the Raft log for the operator.
@@ -14,6 +15,7 @@
 //! - `inbound`: handles the requests of other members.
 //! - `status`, `lag`, `backlog`, `quorum_monitor`: what operators and clients learn of this node.
 
+mod admit;
 pub(crate) mod backlog;
 mod catch_up;
 pub(crate) mod compact;

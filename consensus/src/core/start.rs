@@ -27,6 +27,8 @@ use crate::leadership::leadership_transfer::LeadershipTransfer;
 use crate::leadership::omission::OmissionMonitor;
 use crate::ledger_state::LedgerState;
 use crate::network::MAX_FRAME_BYTES;
+use crate::ordering::group::Group;
+use crate::ordering::outbox::Outbox;
 use crate::ordering::recent_reads::RecentReads;
 use crate::ordering::submit::Submitter;
 use crate::peers::key_proof;
@@ -34,7 +36,6 @@ use crate::peers::links::Links;
 use crate::peers::log_throttle::LogThrottle;
 use crate::peers::members_clock::MembersClock;
 use crate::peers::message_checks::{FastClockLeaders, MessageChecks};
-use crate::pending::admitted::AdmittedCache;
 use crate::pending::queue::Queue;
 use crate::pending::tracker::Tracker;
 use crate::raft::commit_notice::CommitNotices;
@@ -129,7 +130,6 @@ struct LedgerParts {
     state: Arc<LedgerState>,
     snapshots: Arc<Snapshots>,
     clock: Arc<MembersClock>,
-    admitted: Arc<AdmittedCache>,
     tracker: Arc<Tracker>,
     queue: Arc<Queue>,
     cosigner: Arc<Cosigner>,
@@ -139,7 +139,6 @@ struct LedgerParts {
 /// Continues cosigning and applying after the newest block of the state.
 fn open_ledger(config: &CoreConfig, stores: Stores) -> Result<LedgerParts, StartError> {
     let clock = Arc::new(MembersClock::new(config.clock.clone()));
-    let admitted = Arc::new(AdmittedCache::default());
     let tracker = Arc::new(Tracker::default());
     let queue = Arc::new(Queue::default());
     let state = Arc::new(LedgerState::of(stores.state, config.map_cache_bytes));
@@ -154,7 +153,6 @@ fn open_ledger(config: &CoreConfig, stores: Stores) -> Result<LedgerParts, Start
     let applier = Arc::new(Applier::open(
         config.chain.clone(),
         state.clone(),
-        admitted.clone(),
         tracker.clone(),
         cosigner.clone(),
         queue.clone(),
@@ -165,7 +163,6 @@ fn open_ledger(config: &CoreConfig, stores: Stores) -> Result<LedgerParts, Start
         state,
         snapshots: stores.snapshots,
         clock,
-        admitted,
         tracker,
         queue,
         cosigner,
@@ -298,11 +295,10 @@ fn assemble(
         chain: config.chain.clone(),
         store: store.clone(),
         reads: RecentReads::new(store.clone()),
-        admitted: ledger.admitted,
         tracker: ledger.tracker.clone(),
         queue: ledger.queue.clone(),
         certifier: certifier.clone(),
-        network: config.network.clone(),
+        outbox: Arc::new(Outbox::new(config.network.clone(), config.timing.forward)),
         clock: ledger.clock.clone(),
         leadership: leadership.clone(),
         stopped: stopped.subscribe(),
@@ -360,6 +356,7 @@ fn assemble(
         rollback_check,
         certified_state,
         read_barrier,
+        admissions: Group::default(),
         is_starting: watch::Sender::new(true),
         reversions: Arc::default(),
         reachable: watch::Sender::new(Arc::default()),

@@ -10,12 +10,9 @@
 
 use std::time::Duration;
 
-use bytes::Bytes;
-use cairn_ledger::data::admission::{self, AdmissionError, Admitted};
-use cairn_ledger::data::disclosure::is_in_lottery_record;
-use cairn_ledger::data::records;
+use cairn_ledger::data::admission::Admitted;
 use cairn_ledger::data::state::StateError;
-use cairn_ledger::hash::{self, Hash};
+use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, EntryState, WaitFor};
 use tokio::time::{Instant, timeout_at};
 
@@ -25,26 +22,6 @@ use crate::pending::rejected::SubmitRejected;
 
 /// The pause before a full queue is tried again for a stream. The client notices it as back-pressure.
 const QUEUE_FULL_DELAY: Duration = Duration::from_millis(20);
-
-/// Why a node does not admit an entry. The node has sent the entry to nobody.
-#[derive(Debug, thiserror::Error)]
-pub enum NotAdmitted {
-    /// The entry is malformed, or a signature does not verify.
-    #[error(transparent)]
-    Invalid(#[from] AdmissionError),
-    /// This public key has signed, but is not the current key of any author.
-    #[error("{}: {}", hex::encode(.0), SubmitRejected::SignerUnknown)]
-    SignerUnknown(Vec<u8>),
-    /// The entry is restricted, although the public record of a lottery needs its body.
-    #[error(
-        "the body of this entry is restricted, but everybody needs it to check the lottery; create the entry again, \
-         with a public body"
-    )]
-    MustBePublic,
-    /// The node cannot read its state.
-    #[error(transparent)]
-    State(#[from] StateError),
-}
 
 /// The status of an entry on this node.
 #[derive(Debug, Clone, PartialEq)]
@@ -72,50 +49,6 @@ pub enum SubmitOutcome {
 }
 
 impl Core {
-    /// Checks everything about an entry that does not depend on order. An entry that is in a block passes even if
-    /// its keys no longer sign, so that the client can learn the outcome.
-    ///
-    /// Signers are looked up before signatures are verified, so a stranger's entry costs only two reads.
-    pub fn admit(&self, entry: &Bytes) -> Result<Admitted, NotAdmitted> {
-        let chain = &self.shared.chain;
-        let signed = admission::decode(entry)?;
-        let envelope = signed.envelope.clone();
-        let entry = admission::read(chain, signed)?;
-        // In this order: a block that is applied between the two reads may record the entry and replace its key.
-        if let Some(key) = self.unknown_signer(entry.signers())?
-            && !self.is_recorded(&hash::plain(&envelope))?
-        {
-            return Err(NotAdmitted::SignerUnknown(key.to_vec()));
-        }
-        let entry = entry.verify(chain)?;
-        let is_restricted = entry.envelope.visibility() != v1::Visibility::Public;
-        if is_restricted
-            && is_in_lottery_record(entry.envelope.kind())
-            && !self.is_recorded(&entry.id)?
-        {
-            return Err(NotAdmitted::MustBePublic);
-        }
-        Ok(entry)
-    }
-
-    /// The first of `keys` that is not the current key of any author.
-    pub fn unknown_signer<'a>(
-        &self,
-        keys: impl Iterator<Item = &'a [u8]>,
-    ) -> Result<Option<&'a [u8]>, StateError> {
-        for key in keys {
-            if !self.is_signer(key)? {
-                return Ok(Some(key));
-            }
-        }
-        Ok(None)
-    }
-
-    /// Whether a block that this node has applied accepts or rejects the entry.
-    pub fn is_recorded(&self, id: &Hash) -> Result<bool, StateError> {
-        Ok(records::entry_outcome(&*self.shared.store, id)?.is_some())
-    }
-
     /// Queues an entry unless it is recorded, and waits for its outcome until `deadline` at the latest.
     pub async fn submit_and_wait(
         &self,
@@ -199,9 +132,7 @@ impl Core {
     /// The outcome of a refusal that follows an attempt which may have reached a leader.
     fn later_refusal(&self, entry: &Admitted, rejected: SubmitRejected) -> SubmitOutcome {
         let submitter = &self.shared.submitter;
-        if rejected.is_caused_by_entry()
-            && !submitter.is_refused_for_good(entry.envelope.kind(), &entry.id, &entry.signed)
-        {
+        if rejected.is_caused_by_entry() && !submitter.is_refused_for_good(entry) {
             return SubmitOutcome::Dropped(rejected);
         }
         first_refusal(rejected)

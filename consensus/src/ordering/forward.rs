@@ -6,19 +6,11 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use cairn_proto::v1;
-use prost::Message as _;
-
 use super::member_check::has_one_sender;
-use super::submit::{Answer, Submitter};
-use crate::network::Lane;
+use super::outbox::{MAX_FORWARD_BYTES, MAX_FORWARD_ENTRIES};
+use super::submit::Submitter;
 use crate::pending::entry::PendingEntry;
-use crate::pending::rejected::SubmitRejected;
-
-/// The most entries in a forwarded batch. It is far shorter than a frame may be, so that a slow
-/// batch delays the next ones only a little.
-const MAX_FORWARD_ENTRIES: usize = 4096;
-const MAX_FORWARD_BYTES: usize = 4 << 20;
+use crate::pending::rejected::{Answer, SubmitRejected};
 
 impl Submitter {
     /// Adds entries to this node's queue if it leads, and otherwise forwards them.
@@ -28,8 +20,8 @@ impl Submitter {
     ) -> Vec<Answer> {
         let leadership = self.leadership.borrow().clone();
         if leadership.leading {
-            let entries = entries.iter().map(|entry| Ok(Some(entry.clone())));
-            return self.push_all(entries, leadership.term);
+            let prepared = entries.iter().map(|entry| Ok(Some(entry.clone())));
+            return self.push_all(entries.len(), prepared, leadership.term);
         }
         let Some(leader) = leadership.leader else {
             return vec![Err(SubmitRejected::NoLeader); entries.len()];
@@ -57,36 +49,18 @@ impl Submitter {
     }
 
     async fn forward(self: &Arc<Self>, leader: u64, batch: &[Arc<PendingEntry>]) -> Vec<Answer> {
-        let request = v1::ForwardRequest {
-            entries: batch.iter().map(|entry| entry.signed.clone()).collect(),
-            awaited: batch.iter().any(|entry| entry.awaited),
-        };
-        let call = self
-            .network
-            .call(leader, Lane::Forward, request.encode_to_vec().into());
         let unreachable = || vec![Err(SubmitRejected::Unreachable); batch.len()];
         // A disconnected leader does not answer. There is no reason to wait for it once another one
         // leads.
         let mut leadership = self.leadership.clone();
         let answered = tokio::select! {
             biased;
-            answered = tokio::time::timeout(self.deadline, call) => answered,
-            _ = leadership.wait_for(|now| now.leader != Some(leader)) => return unreachable(),
+            answered = self.outbox.send(leader, batch) => answered,
+            _ = leadership.wait_for(|now| now.leader != Some(leader)) => None,
         };
-        let response = match answered {
-            Ok(Ok(response)) => response,
-            Ok(Err(error)) => {
-                tracing::debug!(leader, %error, "forwarding failed");
-                return unreachable();
-            }
-            Err(_) => return unreachable(),
+        let Some(answers) = answered else {
+            return unreachable();
         };
-        let reasons = match v1::ForwardResponse::decode(response) {
-            Ok(response) if response.rejected.len() == batch.len() => response.rejected,
-            _ => return unreachable(),
-        };
-        let answers = reasons.iter().map(|it| SubmitRejected::from_reason(it));
-        let answers: Vec<Answer> = answers.collect();
         if answers.iter().all(Result::is_ok) {
             return answers;
         }
@@ -108,7 +82,7 @@ impl Submitter {
                 SubmitRejected::QueueFull if is_overloaded => refusal,
                 SubmitRejected::TailTooLong if tail_too_long => refusal,
                 _ if !refusal.is_caused_by_entry() => SubmitRejected::Unreachable,
-                _ => match at_fault.get(&entry.author) {
+                _ => match at_fault.get(&entry.admitted.envelope.author) {
                     Some(earlier) => *earlier,
                     None => match self.recheck(entry) {
                         Ok(false) => return Ok(()),
@@ -118,7 +92,7 @@ impl Submitter {
                 },
             };
             if own.is_caused_by_entry() {
-                at_fault.insert(entry.author.clone(), own);
+                at_fault.insert(entry.admitted.envelope.author.clone(), own);
             }
             Err(own)
         };

@@ -31,7 +31,7 @@ fn next_members(kind: v1::EntryKind, entry: &v1::SignedEntry) -> Option<v1::Memb
 /// Whether only the client's call may submit an entry again. With two senders, the leader could refuse
 /// the client's copy of a change, and accept the other one a moment later.
 pub(super) fn has_one_sender(entry: &PendingEntry) -> bool {
-    entry.kind == v1::EntryKind::MembershipChange
+    entry.admitted.envelope.kind() == v1::EntryKind::MembershipChange
 }
 
 /// The reason for an entry that lacks approvals. The later of two activations does, because the first
@@ -54,8 +54,8 @@ pub(super) fn check(
     presence: &Presence,
     transfer: &Arc<LeadershipTransfer>,
 ) -> Result<(), SubmitRejected> {
-    let next = next_members(entry.kind, &entry.signed);
-    let Some(next) = next.filter(|_| !presence.queue.contains(&entry.id)) else {
+    let next = next_members(entry.admitted.envelope.kind(), &entry.admitted.signed);
+    let Some(next) = next.filter(|_| !presence.queue.contains(&entry.admitted.id)) else {
         return Ok(());
     };
     let store = certifier.store();
@@ -75,12 +75,18 @@ pub(super) fn check(
     verdict(current, &next, is_prepared, liveness)?;
     if next.epoch > current.epoch
         && strands(current, &next, |id| {
-            presence.has_answered_since(&entry.id, id)
+            presence.has_answered_since(&entry.admitted.id, id)
         })
     {
         return Err(SubmitRejected::NoLeader);
     }
-    let Some(to) = successor(&entry.signed, epochs.newest(), &next, store, presence) else {
+    let Some(to) = successor(
+        &entry.admitted.signed,
+        epochs.newest(),
+        &next,
+        store,
+        presence,
+    ) else {
         return Ok(());
     };
     let transfer = transfer.clone();

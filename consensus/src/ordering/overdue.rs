@@ -65,8 +65,9 @@ impl Submitter {
         let mut removed = HashSet::new();
         for entry in entries {
             if self.recheck(entry) != Ok(true) {
-                self.tracker.dropped(&entry.id, &entry.signed_hash);
-                removed.insert(entry.signed_hash);
+                self.tracker
+                    .dropped(&entry.admitted.id, &entry.admitted.signed_hash());
+                removed.insert(entry.admitted.signed_hash());
             }
         }
         self.tracker.overdue.remove(&removed);
@@ -81,13 +82,13 @@ impl Submitter {
             tracing::warn!(
                 leader,
                 entries = entries.len(),
-                oldest = %oldest.id,
+                oldest = %oldest.admitted.id,
                 "entries are still not in a block: forwarding them to the other members"
             );
         }
         let encoded = entries
             .iter()
-            .map(|it| it.signed.encode_length_delimited_to_vec());
+            .map(|it| it.admitted.signed.encode_length_delimited_to_vec());
         let request = RequestKind::Overdue.frame(&encoded.collect::<Vec<_>>().concat());
         tell_followers(
             &self.presence,
@@ -133,8 +134,8 @@ impl Submitter {
         }
         let mut entries = Vec::new();
         for bytes in encoded {
-            let admitted =
-                admission::decode(&bytes).and_then(|it| admission::admit(&self.chain, it));
+            let admitted = admission::decode(&bytes)
+                .and_then(|it| admission::admit_in(self.edition(), &self.chain, it));
             let admitted = admitted.map_err(|error| error.to_string())?;
             if let Ok(Some(entry)) = self.precheck(admitted, false)
                 && !has_one_sender(&entry)

@@ -8,8 +8,8 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
-use cairn_ledger::data::keyspace;
 use cairn_ledger::data::state::{StateError, StateRead};
+use cairn_ledger::data::{keyspace, records};
 use cairn_storage::StateStore;
 
 use crate::locked;
@@ -29,6 +29,8 @@ pub(crate) struct BlockReads {
     /// That of the store, before anything was read.
     version: Option<u64>,
     tip: Option<Bytes>,
+    /// The edition of that block.
+    pub(crate) edition: Option<u32>,
     values: Mutex<HashMap<Vec<u8>, Option<Bytes>>>,
 }
 
@@ -55,13 +57,17 @@ impl RecentReads {
 
 impl BlockReads {
     fn new(store: Arc<StateStore>, version: Option<u64>, tip: Option<Bytes>) -> Arc<Self> {
-        let values = Mutex::default();
-        Arc::new(Self {
+        let mut reads = Self {
             store,
             version,
             tip,
-            values,
-        })
+            edition: None,
+            values: Mutex::default(),
+        };
+        // Whoever needs more of a damaged tip gets the error.
+        let tip = records::tip(&reads).ok().flatten();
+        reads.edition = tip.map(|tip| tip.header.rules_version);
+        Arc::new(reads)
     }
 
     /// Whether the state has no block yet, not even the genesis.

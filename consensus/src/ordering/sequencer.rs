@@ -8,7 +8,7 @@
 //!   passed.
 //! - The last checkpoint has had no certificate for a second.
 //! - It is the first one of a leadership.
-//! - It is long, and the queue is empty after it.
+//! - It is long, a client waits for a certificate, and the queue is empty after it.
 //! - It is empty. Empty proposals are made only on an idle ledger: to certify committed entries, when
 //!   the rules wait for a block, for example because a lottery's contributions have closed, and so that
 //!   nodes can make a snapshot after an erasure.
@@ -259,14 +259,14 @@ impl Sequencer {
     fn wants_checkpoint(&self, leader_term: &LeaderTerm, entries: &[Queued]) -> bool {
         let first = leader_term.last_proposal.is_none();
         let bytes: usize = entries.iter().map(|(_, entry)| entry.bytes).sum();
-        // This costs little compared with applying it, and saves a round for an empty block.
-        let ends_long = bytes >= LONG_PROPOSAL && self.queue.len() == 0;
         let none_within = |time| {
             leader_term
                 .last_checkpoint
                 .is_none_or(|at| at.elapsed() >= time)
         };
         let awaited = leader_term.awaited || entries.iter().any(|(_, entry)| entry.awaited);
+        // This costs little compared with applying it, and saves the client a round for an empty block.
+        let ends_long = awaited && bytes >= LONG_PROPOSAL && self.queue.len() == 0;
         let due =
             self.certifier.progress().settled() && (awaited || none_within(BETWEEN_CHECKPOINTS));
         first
@@ -302,7 +302,10 @@ impl Sequencer {
             timestamp_ms: self.clock.now_ms(),
             checkpoint,
             certificate,
-            entries: entries.iter().map(|(_, e)| e.signed.clone()).collect(),
+            entries: entries
+                .iter()
+                .map(|(_, e)| e.admitted.signed.clone())
+                .collect(),
             built_on: self.hashes.newest().map(|(log_index, hash)| v1::BuiltOn {
                 log_index,
                 hash: hash.to_bytes(),

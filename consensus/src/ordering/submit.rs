@@ -12,10 +12,9 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::data::admission::{self, Admitted};
+use cairn_ledger::data::admission::{self, AdmissionError, Admitted};
 use cairn_ledger::data::{map, records};
 use cairn_ledger::engine::apply;
-use cairn_ledger::hash::Hash;
 use cairn_ledger::runtime::signers;
 use cairn_proto::v1::{self, RejectReason};
 use cairn_storage::StateStore;
@@ -25,16 +24,16 @@ use tokio::task::JoinError;
 use tokio::time::Instant;
 
 use super::member_check;
+use super::outbox::Outbox;
 use super::recent_reads::RecentReads;
 use crate::cosign::Certifier;
 use crate::leadership::leadership_transfer::LeadershipTransfer;
-use crate::network::{Clock, Network};
+use crate::network::Clock;
 use crate::peers::log_throttle::{LogThrottle, ProblemKind};
 use crate::peers::quorum::Quorum;
-use crate::pending::admitted::AdmittedCache;
 use crate::pending::entry::PendingEntry;
 use crate::pending::queue::{LONG_PROPOSAL, Queue};
-use crate::pending::rejected::SubmitRejected;
+use crate::pending::rejected::{Answer, SubmitRejected};
 use crate::pending::tracker::Tracker;
 use crate::raft::handle::Leadership;
 use crate::raft::presence::Presence;
@@ -45,11 +44,10 @@ pub(crate) struct Submitter {
     pub(crate) chain: Arc<Chain>,
     pub(crate) store: Arc<StateStore>,
     pub(crate) reads: RecentReads,
-    pub(crate) admitted: Arc<AdmittedCache>,
     pub(crate) tracker: Arc<Tracker>,
     pub(crate) queue: Arc<Queue>,
     pub(crate) certifier: Arc<Certifier>,
-    pub(crate) network: Arc<dyn Network>,
+    pub(crate) outbox: Arc<Outbox>,
     pub(crate) presence: Presence,
     pub(crate) transfer: Arc<LeadershipTransfer>,
     pub(crate) clock: Arc<dyn Clock>,
@@ -61,12 +59,20 @@ pub(crate) struct Submitter {
     pub(crate) io: Io,
 }
 
-pub(super) type Answer = Result<(), SubmitRejected>;
-
 /// The pause before entries that a new leader rejected are sent to it again.
 const RETRY_INTERVAL: Duration = Duration::from_millis(100);
 
+/// The most forwarded entries that are verified in one batch. Larger batches are hardly faster.
+const VERIFIED_AT_ONCE: usize = 512;
+
 impl Submitter {
+    /// The edition by which entries are admitted: that of the newest block.
+    pub(crate) fn edition(&self) -> u32 {
+        // A failed read is ignored here, because apply will fail for the same reason and report it.
+        let newest = self.reads.state().ok().and_then(|state| state.edition);
+        newest.unwrap_or(self.chain.genesis.rules_version)
+    }
+
     /// Submits entries that this node admitted.
     pub(crate) async fn submit(
         self: &Arc<Self>,
@@ -113,7 +119,7 @@ impl Submitter {
         let results = self.send_with_retries(&pending_entry).await;
         for ((place, entry), answer) in places.into_iter().zip(&pending_entry).zip(results) {
             if answer.is_err_and(|rejected| rejected != SubmitRejected::Unreachable) {
-                self.tracker.remove(&entry.id);
+                self.tracker.remove(&entry.admitted.id);
             }
             answers[place] = answer;
         }
@@ -154,8 +160,8 @@ impl Submitter {
     /// other authors, but later ones of the same author may depend on it.
     fn admit_and_queue(&self, from: u64, request: v1::ForwardRequest, term: u64) -> Vec<Answer> {
         let mut at_fault = HashMap::new();
-        let prepare = |signed| {
-            let admitted = admission::admit(&self.chain, signed).map_err(|error| {
+        let prepare = |admitted: Result<Admitted, AdmissionError>| {
+            let admitted = admitted.map_err(|error| {
                 self.log_inadmissible(from, &error.to_string());
                 SubmitRejected::Invalid
             })?;
@@ -175,12 +181,25 @@ impl Submitter {
                 }
             }
         };
-        let prepared = request.entries.into_iter().map(prepare);
+        let admit = |batch: &[v1::SignedEntry]| {
+            let read = |signed: &v1::SignedEntry| admission::read(&self.chain, signed.clone());
+            admission::verify_all(
+                self.edition(),
+                &self.chain,
+                batch.iter().map(read).collect(),
+            )
+        };
+        let count = request.entries.len();
+        let prepared = request
+            .entries
+            .chunks(VERIFIED_AT_ONCE)
+            .flat_map(admit)
+            .map(prepare);
         // Verified first, the entries are queued together, and get into one block. Under overload, the work may be in vain.
         if self.queue.bytes() >= LONG_PROPOSAL || self.certifier.progress().tail_too_long() {
-            self.push_all(prepared, term)
+            self.push_all(count, prepared, term)
         } else {
-            self.push_all(Vec::from_iter(prepared).into_iter(), term)
+            self.push_all(count, Vec::from_iter(prepared).into_iter(), term)
         }
     }
 
@@ -195,14 +214,15 @@ impl Submitter {
         }
     }
 
-    /// Adds the results of [`Submitter::precheck`] to this node's queue. It leads in `term`. After the first entry
+    /// Adds `count` results of [`Submitter::precheck`] to this node's queue. It leads in `term`. After the first entry
     /// without room, none is taken, because it may depend on that one; they get the same answer.
     pub(super) fn push_all(
         &self,
-        entries: impl ExactSizeIterator<Item = Result<Option<Arc<PendingEntry>>, SubmitRejected>>,
+        count: usize,
+        entries: impl Iterator<Item = Result<Option<Arc<PendingEntry>>, SubmitRejected>>,
         term: u64,
     ) -> Vec<Answer> {
-        let (count, progress) = (entries.len(), self.certifier.progress());
+        let progress = self.certifier.progress();
         let push = |entry: Option<Arc<PendingEntry>>| {
             let Some(entry) = entry else { return Ok(()) };
             member_check::check(
@@ -234,18 +254,12 @@ impl Submitter {
         awaited: bool,
     ) -> Result<Option<PendingEntry>, SubmitRejected> {
         let is_open = self.awaits_outcome(&entry)?;
-        Ok(is_open.then(|| self.pending_entry(entry, awaited)))
+        Ok(is_open.then(|| PendingEntry::new(entry, awaited)))
     }
 
     /// Whether a pending entry still awaits its outcome. Fails if a block would now leave it out.
     pub(super) fn recheck(&self, entry: &PendingEntry) -> Result<bool, SubmitRejected> {
-        let envelope = v1::Envelope::decode(entry.signed.envelope.clone());
-        self.awaits_outcome(&Admitted {
-            id: entry.id,
-            signed_hash: entry.signed_hash,
-            envelope: envelope.map_err(|_| SubmitRejected::Invalid)?,
-            signed: entry.signed.clone(),
-        })
+        self.awaits_outcome(&entry.admitted)
     }
 
     fn awaits_outcome(&self, entry: &Admitted) -> Result<bool, SubmitRejected> {
@@ -276,21 +290,16 @@ impl Submitter {
 
     /// Whether the refusal of an entry also holds for the copies that other members may have. Other causes can
     /// pass, such as a quota that is used up.
-    pub(crate) fn is_refused_for_good(
-        &self,
-        kind: v1::EntryKind,
-        id: &Hash,
-        signed: &v1::SignedEntry,
-    ) -> bool {
+    pub(crate) fn is_refused_for_good(&self, entry: &Admitted) -> bool {
         let has_ended = |signature: &v1::Signature| {
             let key = &signature.public_key;
             let found = map::message::<v1::AuthorKey>(&*self.store, signers::KEY_NAMESPACE, key);
             matches!(found, Ok(Some(key)) if key.ended)
         };
         // No member keeps a copy of a change of members. A replaced or revoked key never signs again.
-        let is_lasting =
-            kind == v1::EntryKind::MembershipChange || signed.signatures.iter().any(has_ended);
-        is_lasting && matches!(records::entry_outcome(&*self.store, id), Ok(None))
+        let is_lasting = entry.envelope.kind() == v1::EntryKind::MembershipChange
+            || entry.signed.signatures.iter().any(has_ended);
+        is_lasting && matches!(records::entry_outcome(&*self.store, &entry.id), Ok(None))
     }
 
     /// Sends pending entries to each new leader, until it has accepted them.
@@ -308,7 +317,8 @@ impl Submitter {
                 let (changes, pending): (Vec<_>, Vec<_>) = (self.tracker.all().into_iter())
                     .partition(|entry| member_check::has_one_sender(entry));
                 for change in changes {
-                    self.tracker.dropped(&change.id, &change.signed_hash);
+                    self.tracker
+                        .dropped(&change.admitted.id, &change.admitted.signed_hash());
                 }
                 if pending.is_empty() {
                     break;
@@ -320,7 +330,8 @@ impl Submitter {
                         Ok(()) => {}
                         // The client submits it again, and then gets the reason.
                         Err(rejected) if rejected.is_caused_by_entry() => {
-                            self.tracker.dropped(&entry.id, &entry.signed_hash);
+                            self.tracker
+                                .dropped(&entry.admitted.id, &entry.admitted.signed_hash());
                         }
                         Err(_) => taken = false,
                     }
@@ -354,7 +365,7 @@ impl Submitter {
                 // An earlier attempt, or `follow_leader`, may have delivered a copy.
                 let is_in_doubt = is_retry
                     && answer.is_err_and(|rejected| rejected.is_caused_by_entry())
-                    && !self.is_refused_for_good(entry.kind, &entry.id, &entry.signed);
+                    && !self.is_refused_for_good(&entry.admitted);
                 answers.push(if is_in_doubt {
                     Err(SubmitRejected::Unreachable)
                 } else {
@@ -376,20 +387,6 @@ impl Submitter {
             }
             answers.truncate(taken);
             is_retry = true;
-        }
-    }
-
-    fn pending_entry(&self, admitted: Admitted, awaited: bool) -> PendingEntry {
-        self.admitted.insert(admitted.signed_hash);
-        PendingEntry {
-            id: admitted.id,
-            kind: admitted.envelope.kind(),
-            author: admitted.envelope.author.clone(),
-            signed_hash: admitted.signed_hash,
-            bytes: admitted.signed.encoded_len(),
-            signed: admitted.signed,
-            awaited,
-            forwarded: false,
         }
     }
 }

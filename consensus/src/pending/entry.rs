@@ -2,9 +2,8 @@
 
 use std::time::Duration;
 
-use bytes::Bytes;
-use cairn_ledger::hash::Hash;
-use cairn_proto::v1;
+use cairn_ledger::data::admission::Admitted;
+use prost::Message as _;
 
 /// A pending entry is forgotten after this time. No call waits longer.
 pub(crate) const FORGET_AFTER: Duration = Duration::from_secs(60);
@@ -12,15 +11,46 @@ pub(crate) const FORGET_AFTER: Duration = Duration::from_secs(60);
 /// An entry that was submitted and has no outcome yet.
 #[derive(Debug)]
 pub(crate) struct PendingEntry {
-    pub(crate) id: Hash,
-    pub(crate) kind: v1::EntryKind,
-    /// The key that signed as its author.
-    pub(crate) author: Bytes,
-    pub(crate) signed_hash: Hash,
-    pub(crate) signed: v1::SignedEntry,
+    /// Apply takes the entry from here, and so does not check it again.
+    pub(crate) admitted: Admitted,
     pub(crate) bytes: usize,
     /// Whether a client waits until it is certified.
     pub(crate) awaited: bool,
     /// Whether its client waits at another node.
     pub(crate) forwarded: bool,
+}
+
+impl PendingEntry {
+    /// An entry whose client waits at this node.
+    pub(crate) fn new(admitted: Admitted, awaited: bool) -> PendingEntry {
+        PendingEntry {
+            bytes: admitted.signed.encoded_len(),
+            admitted,
+            awaited,
+            forwarded: false,
+        }
+    }
+
+    /// An unsigned entry of this size.
+    #[cfg(test)]
+    pub(crate) fn for_test(
+        id: cairn_ledger::hash::Hash,
+        author: u8,
+        bytes: usize,
+    ) -> std::sync::Arc<PendingEntry> {
+        let envelope = cairn_proto::v1::Envelope {
+            author: vec![author].into(),
+            ..Default::default()
+        };
+        let admitted = Admitted {
+            id,
+            equation: cairn_ledger::crypto::ed25519::Equation::Strict,
+            envelope,
+            signed: Default::default(),
+        };
+        std::sync::Arc::new(PendingEntry {
+            bytes,
+            ..PendingEntry::new(admitted, false)
+        })
+    }
 }

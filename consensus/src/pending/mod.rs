@@ -6,10 +6,8 @@
 //! - `waiting_time`: for how long leaders could have recorded them.
 //! - `queue`: on the leader, the entries for the next proposals.
 //! - `entry`: what these modules store about an entry.
-//! - `admitted`: entries whose signatures need not be verified again.
 //! - `rejected`: why an entry is not queued.
 
-pub(crate) mod admitted;
 pub(crate) mod entry;
 pub(crate) mod overdue;
 pub(crate) mod queue;

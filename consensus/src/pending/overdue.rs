@@ -48,9 +48,11 @@ impl Overdue {
     pub(crate) fn replace(&self, member: u64, entries: Vec<Arc<PendingEntry>>) {
         let lists = &mut *locked(&self.lists);
         let before = lists.remove(&member).into_iter().flatten();
-        let since: HashMap<Hash, Instant> = before.map(|(at, entry)| (entry.id, at)).collect();
+        let since: HashMap<Hash, Instant> =
+            before.map(|(at, entry)| (entry.admitted.id, at)).collect();
         let now = Instant::now();
-        let watched = |entry: Arc<PendingEntry>| (*since.get(&entry.id).unwrap_or(&now), entry);
+        let watched =
+            |entry: Arc<PendingEntry>| (*since.get(&entry.admitted.id).unwrap_or(&now), entry);
         if !entries.is_empty() {
             lists.insert(member, entries.into_iter().map(watched).collect());
         }
@@ -75,7 +77,7 @@ impl Overdue {
     pub(crate) fn watched_since(&self, cutoff: Instant) -> Option<Hash> {
         let lists = locked(&self.lists);
         let found = lists.values().flatten().find(|(since, _)| *since <= cutoff);
-        found.map(|(_, entry)| entry.id)
+        found.map(|(_, entry)| entry.admitted.id)
     }
 
     /// Removes the entries of a block: those with `outcomes`, and those that it left out, by the
@@ -85,13 +87,13 @@ impl Overdue {
             return;
         }
         let ids: HashSet<&[u8]> = outcomes.iter().map(|it| &it.entry_id[..]).collect();
-        self.retain(|(_, entry)| !ids.contains(&entry.id.0[..]));
+        self.retain(|(_, entry)| !ids.contains(&entry.admitted.id.0[..]));
         self.remove(&dropped.collect());
     }
 
     /// Removes entries by the hash that includes their signatures.
     pub(crate) fn remove(&self, signed_hashes: &HashSet<Hash>) {
-        self.retain(|(_, entry)| !signed_hashes.contains(&entry.signed_hash));
+        self.retain(|(_, entry)| !signed_hashes.contains(&entry.admitted.signed_hash()));
     }
 
     fn retain(&self, keep: impl Fn(&Watched) -> bool) {
@@ -108,7 +110,9 @@ pub(crate) fn select(entries: &[Arc<PendingEntry>]) -> Vec<Arc<PendingEntry>> {
     let mut counts = HashMap::new();
     let mut turns = Vec::with_capacity(entries.len());
     for (place, entry) in entries.iter().enumerate() {
-        let count = counts.entry(&entry.author).or_insert(0_usize);
+        let count = counts
+            .entry(&entry.admitted.envelope.author)
+            .or_insert(0_usize);
         turns.push((*count, place));
         *count += 1;
     }
@@ -120,8 +124,8 @@ pub(crate) fn select(entries: &[Arc<PendingEntry>]) -> Vec<Arc<PendingEntry>> {
         let entry = &entries[place];
         if places.len() == MAX_OVERDUE_ENTRIES {
             break;
-        } else if entry.bytes > room || skipped.contains(&entry.author) {
-            skipped.insert(&entry.author);
+        } else if entry.bytes > room || skipped.contains(&entry.admitted.envelope.author) {
+            skipped.insert(&entry.admitted.envelope.author);
         } else {
             room -= entry.bytes;
             places.push(place);
@@ -137,20 +141,11 @@ mod tests {
 
     fn entry(author: u8, number: usize, bytes: usize) -> Arc<PendingEntry> {
         let id = cairn_ledger::hash::plain(&number.to_be_bytes());
-        Arc::new(PendingEntry {
-            id,
-            kind: v1::EntryKind::Evidence,
-            author: vec![author].into(),
-            signed_hash: id,
-            signed: v1::SignedEntry::default(),
-            bytes,
-            awaited: false,
-            forwarded: false,
-        })
+        PendingEntry::for_test(id, author, bytes)
     }
 
     fn ids(entries: &[Arc<PendingEntry>]) -> Vec<Hash> {
-        entries.iter().map(|entry| entry.id).collect()
+        entries.iter().map(|entry| entry.admitted.id).collect()
     }
 
     #[test]
@@ -174,8 +169,8 @@ mod tests {
         assert!(overdue.may_receive(2));
         overdue.replace(2, vec![three.clone()]);
         overdue.replace(3, vec![two.clone()]);
-        assert_eq!(ids(&overdue.all()), [two.id, three.id]);
-        assert_eq!(overdue.watched_since(began), Some(two.id));
+        assert_eq!(ids(&overdue.all()), [two.admitted.id, three.admitted.id]);
+        assert_eq!(overdue.watched_since(began), Some(two.admitted.id));
         tokio::time::advance(FORGET_AFTER).await;
         assert!(overdue.all().is_empty());
     }

@@ -4,7 +4,7 @@
 //! contains each entry once, even if it was submitted several times. `ordering::sequencer` makes proposals
 //! from it.
 
-use std::collections::{BTreeMap, HashSet};
+use std::collections::{BTreeMap, HashMap};
 use std::mem;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -42,8 +42,8 @@ struct Waiting {
     entries: BTreeMap<u64, Arc<PendingEntry>>,
     next: u64,
     bytes: usize,
-    /// The ids of all entries that are queued or in flight, to detect duplicates.
-    known: HashSet<Hash>,
+    /// All entries that are queued or in flight, by id.
+    known: HashMap<Hash, Arc<PendingEntry>>,
     /// Whether the sequencer has to be told of entries.
     has_news: bool,
 }
@@ -70,7 +70,7 @@ impl Queue {
         if waiting.term != Some(term) {
             return Err(SubmitRejected::NoLeader);
         }
-        if waiting.known.contains(&entry.id) {
+        if waiting.known.contains_key(&entry.admitted.id) {
             return Ok(());
         }
         if progress.tail_too_long() {
@@ -81,7 +81,7 @@ impl Queue {
         {
             return Err(SubmitRejected::QueueFull);
         }
-        waiting.known.insert(entry.id);
+        waiting.known.insert(entry.admitted.id, entry.clone());
         let bytes_before = waiting.bytes;
         waiting.bytes += entry.bytes;
         waiting.entries.insert(waiting.next, entry.clone());
@@ -102,7 +102,17 @@ impl Queue {
 
     /// Whether the entry is queued or in flight.
     pub(crate) fn contains(&self, id: &Hash) -> bool {
-        locked(&self.waiting).known.contains(id)
+        locked(&self.waiting).known.contains_key(id)
+    }
+
+    /// The entry with this id, if it is queued or in flight.
+    pub(crate) fn get(&self, id: &Hash) -> Option<Arc<PendingEntry>> {
+        locked(&self.waiting).known.get(id).cloned()
+    }
+
+    /// Whether no entry is queued or in flight.
+    pub(crate) fn is_idle(&self) -> bool {
+        locked(&self.waiting).known.is_empty()
     }
 
     /// For how long this node has led. Zero if it does not.
@@ -155,7 +165,7 @@ impl Queue {
     pub(crate) fn done(&self, entries: &[Queued]) {
         let waiting = &mut *locked(&self.waiting);
         for (_, entry) in entries {
-            waiting.known.remove(&entry.id);
+            waiting.known.remove(&entry.admitted.id);
         }
     }
 
@@ -168,7 +178,7 @@ impl Queue {
         }
         for (place, entry) in entries {
             let bytes = entry.bytes;
-            waiting.known.insert(entry.id);
+            waiting.known.insert(entry.admitted.id, entry.clone());
             if waiting.entries.insert(place, entry).is_none() {
                 waiting.bytes += bytes;
             }
@@ -186,22 +196,12 @@ impl Progress {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use cairn_proto::v1;
     use futures::FutureExt as _;
 
     use super::*;
 
     fn entry(number: u8, bytes: usize) -> Arc<PendingEntry> {
-        Arc::new(PendingEntry {
-            kind: v1::EntryKind::Evidence,
-            author: bytes::Bytes::new(),
-            id: Hash([number; 32]),
-            signed_hash: Hash([number; 32]),
-            signed: v1::SignedEntry::default(),
-            bytes,
-            awaited: false,
-            forwarded: false,
-        })
+        PendingEntry::for_test(Hash([number; 32]), 0, bytes)
     }
 
     const TERM: u64 = 3;
@@ -255,7 +255,10 @@ mod tests {
             queue.put_back(taken.clone());
         }
         let ids = |taken: Vec<Queued>| -> Vec<u8> {
-            taken.iter().map(|(_, entry)| entry.id.0[0]).collect()
+            taken
+                .iter()
+                .map(|(_, entry)| entry.admitted.id.0[0])
+                .collect()
         };
         assert_eq!(ids(queue.take(9, 99)), [1, 2, 3, 4, 5, 6, 7]);
         assert_eq!(locked(&queue.waiting).bytes, 0);

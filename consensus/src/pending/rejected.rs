@@ -6,6 +6,9 @@ use crate::peers::quorum::Quorum;
 
 const RULE_PREFIX: &str = "REJECT_REASON_";
 
+/// Whether an entry is queued or recorded.
+pub(crate) type Answer = Result<(), SubmitRejected>;
+
 /// Why an entry was not queued. It may be submitted again later, to any node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum SubmitRejected {

@@ -103,7 +103,7 @@ impl Tracker {
         // Read under the lock, so that times rise with the entries' numbers.
         let now = Instant::now();
         inner.forget_old(now);
-        if let Some(pending) = inner.pending.get_mut(&entry.id) {
+        if let Some(pending) = inner.pending.get_mut(&entry.admitted.id) {
             pending.entry = entry.clone();
             return true;
         }
@@ -115,18 +115,24 @@ impl Tracker {
         let number = inner.next;
         inner.next += 1;
         inner.bytes += entry.bytes;
-        inner.order.insert(number, entry.id);
+        inner.order.insert(number, entry.admitted.id);
         let pending = Pending {
             entry: entry.clone(),
             number,
             submitted_at: now,
         };
-        inner.pending.insert(entry.id, pending);
+        inner.pending.insert(entry.admitted.id, pending);
         true
     }
 
     pub(crate) fn is_pending(&self, id: &Hash) -> bool {
         locked(&self.inner).pending.contains_key(id)
+    }
+
+    /// The pending entry with this id.
+    pub(crate) fn get(&self, id: &Hash) -> Option<Arc<PendingEntry>> {
+        let inner = locked(&self.inner);
+        inner.pending.get(id).map(|pending| pending.entry.clone())
     }
 
     /// Removes an entry that the leader rejected for good.
@@ -139,7 +145,7 @@ impl Tracker {
     pub(crate) fn dropped(&self, id: &Hash, signed_hash: &Hash) {
         let inner = &mut *locked(&self.inner);
         let pending = inner.pending.get(id);
-        if pending.is_some_and(|pending| pending.entry.signed_hash == *signed_hash) {
+        if pending.is_some_and(|pending| pending.entry.admitted.signed_hash() == *signed_hash) {
             inner.remove(id);
             inner.wake(id, EntryUpdate::default);
         }

@@ -68,7 +68,6 @@ fn build(
     let applier = Applier::open(
         chain,
         state.clone(),
-        Arc::default(),
         Arc::clone(&tracker),
         cosigner.clone(),
         Arc::default(),

@@ -153,7 +153,7 @@ impl<'a> Replay<'a> {
                     None
                 }
                 EntryPayload::Normal(payload) => {
-                    let proposal = Proposal::read(self.chain, &payload.0, &|_| false);
+                    let proposal = Proposal::read(self.chain, &payload.0, &|_| None);
                     Some(self.apply(&proposal, &position)?)
                 }
             };
@@ -262,11 +262,8 @@ fn read(
         .as_ref()
         .map(|it| epochs.certify_once(chain, it));
     let hash = cairn_ledger::data::checkpoint::header_hash(&block.header);
-    Ok(Some((
-        header,
-        hash,
-        Proposal::of(chain, proposal, &|_| true),
-    )))
+    let proposal = Proposal::of(chain, proposal).trusted_in(header.rules_version);
+    Ok(Some((header, hash, proposal)))
 }
 
 fn is_erased(entry: &v1::SignedEntry) -> bool {

@@ -18,8 +18,8 @@ use ed25519_dalek::{Signer as _, SigningKey};
 
 pub use signer::{NotSigned, Signer};
 
-use crate::chain::Chain;
-use crate::crypto::ed25519::{self, Signed};
+use crate::crypto::ed25519::{Equation, Signed};
+use crate::edition::{COFACTORED_SIGNATURES, Edition};
 use crate::encoding::canonical;
 use crate::encoding::file::{self, FileError};
 use crate::hash::{self, Hash};
@@ -45,13 +45,13 @@ pub fn draft_bytes(draft: &[u8]) -> Result<Vec<u8>, FileError> {
     file::content(DRAFT_LABEL, draft)
 }
 
-/// The signed bytes of an entry: tag ‖ chain id ‖ purpose (4, big-endian) ‖ BLAKE3(envelope).
-pub(crate) fn signed_message(chain_id: &Hash, purpose: i32, envelope: &[u8]) -> Vec<u8> {
+/// The signed bytes of an entry: tag ‖ chain id ‖ purpose (4, big-endian) ‖ entry id.
+pub(crate) fn signed_message(chain_id: &Hash, purpose: i32, entry_id: &Hash) -> Vec<u8> {
     let mut message = Vec::with_capacity(SIGNATURE_TAG.len() + 68);
     message.put_slice(SIGNATURE_TAG);
     message.put_slice(chain_id.as_bytes());
     message.put_i32(purpose);
-    message.put_slice(hash::plain(envelope).as_bytes());
+    message.put_slice(entry_id.as_bytes());
     message
 }
 
@@ -62,7 +62,7 @@ pub fn sign(
     purpose: SignaturePurpose,
     envelope: &[u8],
 ) -> v1::Signature {
-    let message = signed_message(chain_id, purpose as i32, envelope);
+    let message = signed_message(chain_id, purpose as i32, &hash::plain(envelope));
     signature(
         key.verifying_key().as_bytes(),
         purpose,
@@ -77,7 +77,7 @@ pub fn sign_by(
     purpose: SignaturePurpose,
     envelope: &[u8],
 ) -> Result<v1::Signature, NotSigned> {
-    let message = signed_message(chain_id, purpose as i32, envelope);
+    let message = signed_message(chain_id, purpose as i32, &hash::plain(envelope));
     let signed = signer.signature(&message)?;
     Ok(signature(&signer.public_key(), purpose, &signed))
 }
@@ -90,31 +90,24 @@ fn signature(key: &[u8; 32], purpose: SignaturePurpose, signed: &[u8; 64]) -> v1
     }
 }
 
-/// Whether `signature` is a valid signature of `envelope`.
-pub(crate) fn verify(chain_id: &Hash, envelope: &[u8], signature: &v1::Signature) -> bool {
-    let message = signed_message(chain_id, signature.purpose, envelope);
-    ed25519::verify(&signature.public_key, &message, &signature.signature)
+/// The equation for the signatures of the entries in a block of this edition.
+pub fn equation_in(edition: impl Into<Edition>) -> Equation {
+    if COFACTORED_SIGNATURES.is_in(edition) {
+        Equation::Cofactored
+    } else {
+        Equation::Strict
+    }
 }
 
-/// Like [`verify`], but takes half the time for keys that sign often on this ledger.
-pub(crate) fn verify_known(chain: &Chain, envelope: &[u8], signature: &v1::Signature) -> bool {
-    let Signed {
-        key,
-        message,
-        signature,
-    } = signed(chain, envelope, signature);
-    chain.keys.verify(key, &message, signature)
-}
-
-/// A signature of `envelope`, to be verified together with others.
+/// A signature of the entry `entry_id`, with the message that it has to cover.
 pub(crate) fn signed<'a>(
-    chain: &Chain,
-    envelope: &[u8],
+    chain_id: &Hash,
+    entry_id: &Hash,
     signature: &'a v1::Signature,
 ) -> Signed<'a> {
     Signed {
         key: &signature.public_key,
-        message: signed_message(&chain.id, signature.purpose, envelope),
+        message: signed_message(chain_id, signature.purpose, entry_id),
         signature: &signature.signature,
     }
 }
@@ -217,4 +210,4 @@ fn composed<E>(
 }
 
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;

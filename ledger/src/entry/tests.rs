@@ -2,7 +2,8 @@
 //!
 //! The definition is restated here from the curve's arithmetic, so that neither this program nor
 //! the library it uses judges itself: the key is canonical and not of small order, R is not of
-//! small order, S is below the group's order, and R is the very encoding of \[S\]B - \[k\]A.
+//! small order, S is below the group's order, and R is the very encoding of \[S\]B - \[k\]A. For entries from
+//! edition 11, R is canonical and may differ from that point by a point of small order.
 #![allow(clippy::unwrap_used)]
 
 use curve25519_dalek::constants::{ED25519_BASEPOINT_POINT as B, EIGHT_TORSION};
@@ -16,19 +17,20 @@ use crate::chain::{self, Chain};
 use crate::crypto::ed25519::public_key;
 use crate::data::log::entry_leaf_hash;
 use crate::data::{admission, checkpoint};
+use crate::engine::apply::{Proposal, apply};
 use crate::engine::genesis::GenesisError;
 use crate::testing::*;
 use crate::verify as outsider;
 
 type Key = [u8; 32];
 
-fn challenge(r: &Key, a: &Key, message: &[u8]) -> Scalar {
+pub(crate) fn challenge(r: &Key, a: &Key, message: &[u8]) -> Scalar {
     let hash = Sha512::new().chain_update(r).chain_update(a);
     Scalar::from_bytes_mod_order_wide(&hash.chain_update(message).finalize().into())
 }
 
 /// The definition of valid.
-fn is_valid(key: &Key, message: &[u8], signature: &[u8; 64]) -> bool {
+fn is_valid(equation: Equation, key: &Key, message: &[u8], signature: &[u8; 64]) -> bool {
     let (r, s) = signature.split_at(32);
     let (r, s): (Key, Key) = (r.try_into().unwrap(), s.try_into().unwrap());
     let Some(a) = CompressedEdwardsY(*key).decompress() else {
@@ -40,10 +42,15 @@ fn is_valid(key: &Key, message: &[u8], signature: &[u8; 64]) -> bool {
     let Some(s) = Scalar::from_canonical_bytes(s).into_option() else {
         return false;
     };
+    let expected = s * B - challenge(&r, key, message) * a;
     a.compress().0 == *key
+        && point.compress().0 == r
         && !a.is_small_order()
         && !point.is_small_order()
-        && (s * B - challenge(&r, key, message) * a).compress().0 == r
+        && match equation {
+            Equation::Strict => expected == point,
+            Equation::Cofactored => (expected - point).is_small_order(),
+        }
 }
 
 fn little_endian_p_plus(n: u8) -> Key {
@@ -64,7 +71,7 @@ fn not_canonical() -> impl Iterator<Item = Key> {
 }
 
 /// The eight points of small order, and every other way to write one of them.
-fn small_order() -> Vec<Key> {
+pub(crate) fn small_order() -> Vec<Key> {
     let canonical = EIGHT_TORSION.map(|point| point.compress().0);
     let other_sign = canonical.map(|mut key| {
         key[31] ^= 0x80;
@@ -81,7 +88,7 @@ fn small_order() -> Vec<Key> {
 }
 
 /// R and S as one.
-fn joined(r: &Key, s: &Key) -> [u8; 64] {
+pub(crate) fn joined(r: &Key, s: &Key) -> [u8; 64] {
     [&r[..], s].concat().try_into().unwrap()
 }
 
@@ -93,20 +100,35 @@ struct Hostile {
     sign: Sign,
 }
 
-/// Puts one hostile key on every path and asks for its answer. What is signed differs for entries
-/// and for headers, so there are two verdicts: the definition's for each.
-fn one_answer(hostile: &Hostile) -> [bool; 2] {
-    let mut chain = chain();
-    let author = v1::Author {
-        public_key: Bytes::copy_from_slice(&hostile.key),
-        ..chain.genesis.authors[0].clone()
+/// A ledger of this edition, perhaps with one more author.
+pub(crate) fn ledger_in(edition: u32, author: Option<&Key>) -> Ledger {
+    let genesis = v1::Genesis {
+        rules_version: edition,
+        ..genesis()
     };
-    chain.genesis.authors.push(author);
-    let ledger = Ledger::of(chain);
-    [on_entries(&ledger, hostile), on_headers(&ledger, hostile)]
+    let mut chain = Chain::from_bytes(&canonical::encode(&genesis)).unwrap();
+    chain.genesis.authors.extend(author.map(|key| v1::Author {
+        public_key: Bytes::copy_from_slice(key),
+        ..genesis.authors[0].clone()
+    }));
+    Ledger::of(chain)
 }
 
-fn on_entries(ledger: &Ledger, hostile: &Hostile) -> bool {
+/// Puts one hostile key on every path, and returns three verdicts: on an entry before edition 11, on a header, and on
+/// an entry from edition 11.
+fn one_answer(hostile: &Hostile) -> [bool; 3] {
+    let first = COFACTORED_SIGNATURES.first_edition();
+    let earlier = ledger_in(first - 1, Some(&hostile.key));
+    let later = ledger_in(first, Some(&hostile.key));
+    [
+        on_entries(&earlier, Equation::Strict, hostile),
+        on_headers(&later, hostile),
+        on_entries(&later, Equation::Cofactored, hostile),
+    ]
+}
+
+/// A document that is signed by `hostile`, and the message of its signature.
+fn evidence_by(ledger: &Ledger, hostile: &Hostile) -> (v1::SignedEntry, Vec<u8>) {
     let mut entry = ledger.evidence(1);
     let mut envelope: v1::Envelope = canonical::decode(&entry.envelope).unwrap();
     envelope.author = Bytes::copy_from_slice(&hostile.key);
@@ -118,63 +140,109 @@ fn on_entries(ledger: &Ledger, hostile: &Hostile) -> bool {
         blake3::hash(&entry.envelope).as_bytes(),
     ]
     .concat();
-    let bytes = (hostile.sign)(&message);
     entry.signatures = vec![v1::Signature {
         public_key: envelope.author,
         purpose: SignaturePurpose::Author as i32,
-        signature: Bytes::copy_from_slice(&bytes),
+        signature: Bytes::copy_from_slice(&(hostile.sign)(&message)),
     }];
+    (entry, message)
+}
 
-    let expected = is_valid(&hostile.key, &message, &bytes);
-    let signature = &entry.signatures[0];
-    assert_eq!(
-        verify(&ledger.chain.id, &entry.envelope, signature),
-        expected
-    );
-    ledger.chain.keys.precompute(&hostile.key);
-    assert_eq!(
-        verify_known(&ledger.chain, &entry.envelope, signature),
-        expected
-    );
-    // Together with others, each has the same result as alone.
-    let honest = ledger.evidence(2);
-    let of = |entry: &'_ v1::SignedEntry| -> Vec<bool> {
-        let all = [&honest, entry, &honest]
-            .map(|entry| signed(&ledger.chain, &entry.envelope, &entry.signatures[0]));
-        ledger.chain.keys.verify_all(&all)
+/// The notary's signatures, with this component in R.
+fn notary_with_torsion(component: EdwardsPoint) -> Hostile {
+    let secret = key(NOTARY);
+    let key = *secret.verifying_key().as_bytes();
+    let nonce = Scalar::from(99u64);
+    let r = (nonce * B + component).compress().0;
+    let sign = move |message: &[u8]| {
+        joined(
+            &r,
+            (nonce + challenge(&r, &key, message) * secret.to_scalar()).as_bytes(),
+        )
     };
-    assert_eq!(of(&entry), [true, expected, true]);
-    ledger
-        .chain
-        .keys
-        .precompute(&honest.signatures[0].public_key[..].try_into().unwrap());
-    assert_eq!(of(&entry), [true, expected, true]);
-    assert_eq!(
-        admission::admit(&ledger.chain, entry.clone()).is_ok(),
-        expected
-    );
-    let applied = ledger.apply(&ledger.proposal(vec![entry.clone()])).unwrap();
-    assert_eq!(applied.outcomes.len(), usize::from(expected));
+    Hostile {
+        key,
+        sign: Box::new(sign),
+    }
+}
 
-    // A log that holds just this entry, certified by honest members: they cannot make it valid.
+/// A document whose signature only the cofactored equation accepts.
+pub(crate) fn evidence_with_torsion(ledger: &Ledger) -> v1::SignedEntry {
+    evidence_by(ledger, &notary_with_torsion(EIGHT_TORSION[1])).0
+}
+
+/// The receipt from a log that holds just this entry. Honest members certify it, which cannot make it valid.
+pub(crate) fn receipt_of(ledger: &Ledger, entry: &v1::SignedEntry) -> v1::Receipt {
     let header = v1::Header {
         tree_size: 1,
         log_root: entry_leaf_hash(&Hash::ZERO, &entry.envelope, &entry.signatures).to_bytes(),
         ..ledger.tip().header
     };
-    let receipt = v1::Receipt {
-        envelope: entry.envelope,
-        signatures: entry.signatures,
+    v1::Receipt {
+        envelope: entry.envelope.clone(),
+        signatures: entry.signatures.clone(),
         inclusion: Some(v1::InclusionProof {
             parent_hash: Hash::ZERO.to_bytes(),
             ..v1::InclusionProof::default()
         }),
         checkpoint: Some(ledger.certificate(canonical::encode(&header), &[0, 1, 3])),
         epoch_changes: vec![],
+    }
+}
+
+fn on_entries(ledger: &Ledger, equation: Equation, hostile: &Hostile) -> bool {
+    let (entry, message) = evidence_by(ledger, hostile);
+    let signature = entry.signatures[0].signature[..].try_into().unwrap();
+    let expected = is_valid(equation, &hostile.key, &message, signature);
+    let chain = &ledger.chain;
+    let edition = chain.genesis.rules_version;
+
+    let is_admitted = || admission::admit_in(edition, chain, entry.clone()).is_ok();
+    assert_eq!(is_admitted(), expected);
+    // Together with others, each has the same result as alone, with and without cached keys.
+    let honest = ledger.evidence(2);
+    let together = || {
+        let read = [&honest, &entry, &honest].map(|entry| admission::read(chain, entry.clone()));
+        let admitted = admission::verify_all(edition, chain, read.into());
+        Vec::from_iter(admitted.iter().map(Result::is_ok))
     };
-    let verified = outsider::receipt(&ledger.chain, &receipt, None);
+    assert_eq!(together(), [true, expected, true]);
+    for key in [
+        &hostile.key,
+        honest.signatures[0].public_key[..].try_into().unwrap(),
+    ] {
+        chain.keys.precompute(key);
+        assert_eq!(is_admitted(), expected);
+        assert_eq!(together(), [true, expected, true]);
+    }
+    let applied = ledger
+        .apply(&ledger.proposal(vec![entry.clone(), honest]))
+        .unwrap();
+    assert_eq!(applied.outcomes.len(), 1 + usize::from(expected));
+
+    let verified = outsider::receipt(chain, &receipt_of(ledger, &entry), None);
     assert_eq!(verified.is_ok(), expected);
     expected
+}
+
+#[test]
+fn a_block_ignores_verdicts_from_another_edition() {
+    let first = COFACTORED_SIGNATURES.first_edition();
+    for (edition, other, recorded) in [(first - 1, first, 0), (first, first - 1, 1)] {
+        let ledger = ledger_in(edition, None);
+        let chain = &ledger.chain;
+        let fields = ledger.proposal(vec![evidence_with_torsion(&ledger)]);
+        let admitted_earlier =
+            |entry: &v1::SignedEntry| admission::admit_in(other, chain, entry.clone()).ok();
+        for proposal in [
+            Proposal::of(chain, fields.clone()).verified_in(other, chain),
+            Proposal::of(chain, fields.clone()).trusted_in(other),
+            Proposal::read(chain, &canonical::encode(&fields), &admitted_earlier),
+        ] {
+            let applied = apply(chain, &ledger.state, ledger.caches(), &proposal, PLACE).unwrap();
+            assert_eq!(applied.outcomes.len(), recorded, "edition {edition}");
+        }
+    }
 }
 
 fn on_headers(ledger: &Ledger, hostile: &Hostile) -> bool {
@@ -199,7 +267,7 @@ fn on_headers(ledger: &Ledger, hostile: &Hostile) -> bool {
         signature: Bytes::copy_from_slice(&bytes),
     };
 
-    let expected = is_valid(&hostile.key, &message, &bytes);
+    let expected = is_valid(Equation::Strict, &hostile.key, &message, &bytes);
     let verified = checkpoint::verify_cosignature(&members, &ledger.chain.id, &hash, &cosignature);
     assert_eq!(verified.is_ok(), expected);
     let mut certificate = ledger.certificate(header, &[0, 1]);
@@ -233,7 +301,7 @@ fn a_key_of_small_order_signs_nothing_anywhere() {
                 key,
                 sign: Box::new(move |_| bytes),
             };
-            assert_eq!(one_answer(&hostile), [false, false]);
+            assert_eq!(one_answer(&hostile), [false; 3]);
             would_pass += usize::from(lenient(&hostile));
         }
     }
@@ -254,7 +322,8 @@ fn a_key_with_a_torsion_component_gets_one_answer_on_every_path() {
                     joined(&r, s.as_bytes())
                 };
                 let sign = Box::new(sign);
-                let [entry, header] = one_answer(&Hostile { key, sign });
+                let [entry, header, later_entry] = one_answer(&Hostile { key, sign });
+                assert!(later_entry);
                 seen[0][usize::from(entry)] += 1;
                 seen[1][usize::from(header)] += 1;
             }
@@ -272,34 +341,33 @@ fn a_second_spelling_of_a_valid_signature_is_rejected_everywhere() {
     let hostile = |sign: Sign| one_answer(&Hostile { key, sign });
 
     let honest = key_signer();
-    assert_eq!(hostile(Box::new(honest)), [true, true]);
+    assert_eq!(hostile(Box::new(honest)), [true; 3]);
     // S + L: the same residue.
     let above = |message: &[u8]| {
         let mut bytes = key_signer()(message);
         add_group_order(&mut bytes[32..]);
         bytes
     };
-    assert_eq!(hostile(Box::new(above)), [false, false]);
+    assert_eq!(hostile(Box::new(above)), [false; 3]);
     // R of small order, with S made for it.
     for r in small_order() {
         let sign = move |message: &[u8]| {
             let s = challenge(&r, &key, message) * a;
             joined(&r, s.as_bytes())
         };
-        assert_eq!(hostile(Box::new(sign)), [false, false]);
+        assert_eq!(hostile(Box::new(sign)), [false; 3]);
     }
     // R with y >= p.
     for r in not_canonical() {
         let sign = move |message: &[u8]| joined(&r, (challenge(&r, &key, message) * a).as_bytes());
-        assert_eq!(hostile(Box::new(sign)), [false, false]);
+        assert_eq!(hostile(Box::new(sign)), [false; 3]);
     }
     // R with a torsion component.
     for component in &EIGHT_TORSION[1..] {
-        let nonce = Scalar::from(99u64);
-        let r = (nonce * B + component).compress().0;
-        let sign =
-            move |message: &[u8]| joined(&r, (nonce + challenge(&r, &key, message) * a).as_bytes());
-        assert_eq!(hostile(Box::new(sign)), [false, false]);
+        assert_eq!(
+            one_answer(&notary_with_torsion(*component)),
+            [false, false, true]
+        );
     }
 }
 

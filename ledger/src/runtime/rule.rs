@@ -46,9 +46,10 @@ pub struct Kind {
     /// Who is shown the body unless its author chooses otherwise. Restricted: the body can contain
     /// a health code, a blind, or something else that points to a person.
     pub visibility: Visibility,
-    /// Whether such entries are large, sent by the thousand, and usually need no approval. A leader does not run their
-    /// rule before it queues them.
+    /// Whether such entries are large, and sent by the thousand.
     pub bulk: bool,
+    /// Whether a node runs the whole rule before it queues an entry without approvals, to find out if one is missing.
+    pub(crate) is_run_at_admission: bool,
     /// Whether a dry run applies the whole rule. For most bulk kinds, that would cost too much.
     pub has_dry_run: bool,
     /// Whether the body may be erased. Nothing reads it again after it was applied: the map
@@ -110,6 +111,13 @@ impl Kind {
         Kind {
             bulk: true,
             has_dry_run: false,
+            ..self.not_run_at_admission()
+        }
+    }
+
+    pub(crate) const fn not_run_at_admission(self) -> Kind {
+        Kind {
+            is_run_at_admission: false,
             ..self
         }
     }
@@ -164,6 +172,7 @@ macro_rules! kind {
             about: $crate::runtime::rule::first_name(&[$(stringify!($about))?]),
             visibility: cairn_proto::v1::Visibility::$visibility,
             bulk: false,
+            is_run_at_admission: true,
             has_dry_run: true,
             erasable: false,
             erasable_since: $crate::edition::Feature::ORIGINAL,

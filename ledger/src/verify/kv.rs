@@ -131,8 +131,17 @@ impl Content {
 pub fn kv(chain: &Chain, proof: &v1::KvProof) -> Result<VerifiedName, VerifyError> {
     let first = proof.pages.first().ok_or(VerifyError::Missing("page"))?;
     let name = own_kv(chain, certify(chain, first)?, proof)?;
-    let mut versions = proof.pages.iter().flat_map(|page| &page.versions);
-    versions.try_for_each(|given| verify_signature(chain, given))?;
+    for page in &proof.pages {
+        // `own_kv` has verified the certificate of this header.
+        let certified = page
+            .checkpoint
+            .as_ref()
+            .map(|checkpoint| checkpoint.header.clone());
+        let header = v1::Header::decode(certified.unwrap_or_default()).unwrap_or_default();
+        for given in &page.versions {
+            verify_signature(&header, given)?;
+        }
+    }
     Ok(name)
 }
 
@@ -261,7 +270,7 @@ pub fn latest_values(
             Entry::Occupied(known) if state.count > 0 => known.into_mut(),
             unknown => {
                 let entry = VersionEntry::read(chain, given, &state)?;
-                verify_signature(chain, given)?;
+                verify_signature(checkpoint.header(), given)?;
                 unknown.insert_entry(entry).into_mut()
             }
         };
@@ -294,9 +303,9 @@ fn certify(chain: &Chain, page: &v1::KvPage) -> Result<CertifiedCheckpoint, Veri
     certified(chain, &page.epoch_changes, page.checkpoint.as_ref())
 }
 
-fn verify_signature(chain: &Chain, given: &v1::KvVersion) -> Result<(), VerifyError> {
+fn verify_signature(header: &v1::Header, given: &v1::KvVersion) -> Result<(), VerifyError> {
     let entry = given.entry.as_ref().ok_or(VerifyError::Missing("entry"))?;
-    admission::verify_signatures(&chain.id, &entry.envelope, &entry.signatures)?;
+    admission::verify_recorded_signatures(header, &entry.envelope, &entry.signatures)?;
     Ok(())
 }
 

@@ -188,8 +188,7 @@ fn listed(
     let signed = signed.ok_or(VerifyError::Missing("entry"))?;
     let (bytes, signatures) = (&signed.envelope, &signed.signatures);
     log_inclusion(checkpoint, bytes, signatures, proof).map_err(VerifyError::Log)?;
-    let chain_id = Hash::from_slice(&checkpoint.header().chain_id).unwrap_or_default();
-    admission::verify_signatures(&chain_id, bytes, signatures)?;
+    admission::verify_recorded_signatures(checkpoint.header(), bytes, signatures)?;
     let envelope = v1::Envelope::decode(&bytes[..]);
     let envelope = envelope.map_err(|_| VerifyError::Missing("readable envelope"))?;
     if !signed.body.is_empty() {
@@ -226,7 +225,11 @@ pub fn receipt(
     let checkpoint = certified(chain, &receipt.epoch_changes, receipt.checkpoint.as_ref())?;
     let envelope = admission::check_envelope(&chain.id, &receipt.envelope)?;
     admission::check_signers(&envelope, &receipt.signatures)?;
-    admission::verify_signatures(&chain.id, &receipt.envelope, &receipt.signatures)?;
+    admission::verify_recorded_signatures(
+        checkpoint.header(),
+        &receipt.envelope,
+        &receipt.signatures,
+    )?;
     if let Some(body) = body {
         check_body(&envelope, body)?;
     }

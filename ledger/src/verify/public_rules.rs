@@ -20,6 +20,7 @@ use crate::data::keyspace;
 use crate::data::state::{Overlay, StateError, StateRead, Writes};
 use crate::encoding::canonical;
 use crate::engine::kinds;
+use crate::entry;
 use crate::governance::epochs::Epochs;
 use crate::governance::members;
 use crate::hash::{self, Hash};
@@ -107,7 +108,7 @@ pub fn check(
     }
     let entry = Admitted {
         id: hash::plain(&signed.envelope),
-        signed_hash: Hash::ZERO,
+        equation: entry::equation_in(header.rules_version),
         envelope,
         signed,
     };

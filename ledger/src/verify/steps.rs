@@ -41,7 +41,8 @@ pub fn steps(chain: &Chain, receipt: &v1::Receipt) -> Result<Vec<Step>, ProofErr
     step("entry id".to_owned(), hash::plain(envelope).as_bytes());
     for signature in signatures {
         let key = hex::encode(&signature.public_key);
-        let message = entry::signed_message(&chain.id, signature.purpose, envelope);
+        let message =
+            entry::signed_message(&chain.id, signature.purpose, &crate::hash::plain(envelope));
         step(format!("signed by {key}"), &message);
     }
     let inclusion = receipt.inclusion.clone().unwrap_or_default();

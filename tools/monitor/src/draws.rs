@@ -216,11 +216,13 @@ fn draw(
     names: AuthorNames,
     epochs: Epochs,
 ) -> Result<(), Failure> {
+    let edition = lottery.checkpoint.header().rules_version;
     let mut recorded = Vec::with_capacity(entries.len());
     for (leaf, signed) in entries {
         let invalid =
             |what: String| Failure::invalid_proof(format!("the entry at leaf {leaf}: {what}"));
-        let admitted = admission::admit(chain, signed).map_err(|it| invalid(it.to_string()))?;
+        let admitted = admission::admit_in(edition, chain, signed);
+        let admitted = admitted.map_err(|error| invalid(error.to_string()))?;
         let entry = Recorded::of(leaf, &admitted, |key| names.id_of(key));
         recorded.extend(entry.map_err(|error| invalid(error.to_string()))?);
     }

@@ -296,7 +296,8 @@ impl Reader<'_> {
                 "the entry at leaf {leaf} does not belong to lottery {id}"
             ))
         })?;
-        let admitted = admission::admit(self.chain, signed).map_err(|error| {
+        let edition = self.checkpoint.header().rules_version;
+        let admitted = admission::admit_in(edition, self.chain, signed).map_err(|error| {
             Failure::invalid_proof(format!("the entry at leaf {leaf}: {error}"))
         })?;
         self.in_log(&admitted.signed, &inclusion)?;

@@ -22,7 +22,7 @@ const NAME: &str = "a_node_with_a_broken_disk_stops";
 pub async fn record(world: &World, node: u64, number: u64) -> Option<Acknowledged> {
     let core = world.core(node).unwrap();
     let entry = world.ledger.evidence(1, number);
-    let (id, signed_hash) = (entry.id, entry.signed_hash);
+    let (id, signed_hash) = (entry.id, entry.signed_hash());
     core.submit(vec![entry], v1::WaitFor::Certified).await;
     let deadline = Instant::now() + Duration::from_secs(5);
     let status = core

@@ -1,6 +1,7 @@
 //! What a node tells a client about a submitted entry.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use cairn_consensus::{Core, Lane, NotAdmitted, SubmitOutcome, SubmitRejected};
@@ -12,6 +13,7 @@ use cairn_sim::registers::PLAIN_AUTHOR;
 use cairn_sim::scenarios::members::accepted;
 use cairn_sim::storm::begin;
 use cairn_sim::world::{Setup, World};
+use futures::future::join_all;
 use tokio::time::{Instant, sleep};
 
 use crate::rollback::{pause, run_with};
@@ -171,5 +173,47 @@ fn a_refusal_that_can_pass_is_not_final_once_the_entry_was_forwarded() {
 
         let refused = SubmitOutcome::Refused(SubmitRejected::ApprovalMissing);
         assert_eq!(submit(&follower, &entry, WaitFor::Certified).await, refused);
+    });
+}
+
+#[test]
+fn calls_that_arrive_together_share_one_forward_and_keep_their_own_results() {
+    const FORGED: u64 = 7;
+    run_with(1, Setup::FOUR, |world| async move {
+        begin(&world).await;
+        let (_, followers) = leader_and_followers(&world);
+        let follower = world.core(followers[0]).unwrap();
+        let forwards = Arc::new(AtomicUsize::new(0));
+        let counted = forwards.clone();
+        world
+            .network
+            .tamper_messages(Arc::new(move |_, _, lane, _| {
+                counted.fetch_add(usize::from(lane == Lane::Forward), Ordering::Relaxed);
+                Delivery::Unchanged
+            }));
+        let call = async |number: u64| {
+            let mut signed = world.ledger.evidence(1, number).signed;
+            if number == FORGED {
+                signed.signatures = world.ledger.evidence(1, 99).signed.signatures;
+            }
+            let mut admitted = follower
+                .admit_in_group(vec![canonical::encode(&signed)])
+                .await;
+            let entry = admitted.remove(0).ok()?;
+            assert_eq!(entry.signed, signed);
+            match follower
+                .submit_and_wait(&entry, WaitFor::Committed, in_seconds(5))
+                .await
+            {
+                Ok(SubmitOutcome::Reached(report)) => {
+                    Some(report.status.entry_id == entry.id.0[..])
+                }
+                outcome => panic!("{outcome:?}"),
+            }
+        };
+        let results = join_all((1..=20).map(call)).await;
+        let expected = Vec::from_iter((1..=20).map(|number| (number != FORGED).then_some(true)));
+        assert_eq!(results, expected);
+        assert_eq!(forwards.load(Ordering::Relaxed), 1);
     });
 }

@@ -19,6 +19,7 @@ const MAX_TEXT: usize = 200;
 
 pub(crate) static KINDS: [Kind; 1] = [kind!(Evidence: Evidence, Public, about hash => record)
     .checking(|body| check_fields(&decoded(body)?))
+    .not_run_at_admission()
     .erasable()
     .reading(|hash, _| vec![map::map_key(NAMESPACE, hash)])];
 

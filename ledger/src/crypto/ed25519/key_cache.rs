@@ -9,11 +9,12 @@ use std::collections::HashMap;
 use std::iter::successors;
 use std::sync::{Arc, LazyLock, Mutex, MutexGuard, PoisonError};
 
-use curve25519_dalek::constants::{ED25519_BASEPOINT_POINT, EIGHT_TORSION};
+use curve25519_dalek::constants::ED25519_BASEPOINT_POINT;
 use curve25519_dalek::edwards::{CompressedEdwardsY, EdwardsPoint};
 use curve25519_dalek::scalar::Scalar;
 use curve25519_dalek::traits::Identity as _;
-use sha2::{Digest as _, Sha512};
+
+use super::{SMALL_ORDER, Signed, scalars};
 
 /// The number of signatures after which a key's multiples are computed. This takes as long as
 /// verifying two or three signatures.
@@ -27,10 +28,6 @@ const MAX_VALID_SIGNATURES: usize = 1_024;
 
 /// The multiples of the base point: 640 KiB, computed once.
 static BASE: LazyLock<Multiples> = LazyLock::new(|| Multiples::of(&ED25519_BASEPOINT_POINT, 8));
-
-/// The encodings of the points of small order.
-static SMALL_ORDER: LazyLock<[[u8; 32]; 8]> =
-    LazyLock::new(|| EIGHT_TORSION.map(|point| point.compress().0));
 
 /// Verifies signatures and counts them by key.
 #[derive(Default)]
@@ -52,13 +49,6 @@ impl std::fmt::Debug for KeyCache {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str("KeyCache")
     }
-}
-
-/// A signature and what it is of.
-pub(crate) struct Signed<'a> {
-    pub(crate) key: &'a [u8],
-    pub(crate) message: Vec<u8>,
-    pub(crate) signature: &'a [u8],
 }
 
 impl KeyCache {
@@ -203,10 +193,7 @@ impl Multiples {
     /// \[S\]B - \[k\]A, which is the point R of a valid signature. `None` if the signature has another
     /// length, or S is not canonical.
     fn point(&self, key: &[u8; 32], message: &[u8], signature: &[u8]) -> Option<EdwardsPoint> {
-        let (r, s) = signature.split_first_chunk::<32>()?;
-        let s = Option::from(Scalar::from_canonical_bytes(s.try_into().ok()?))?;
-        let hash = Sha512::new().chain_update(r).chain_update(key);
-        let k = Scalar::from_bytes_mod_order_wide(&hash.chain_update(message).finalize().into());
+        let (s, k) = scalars(key, message, signature)?;
         // This must not be computed as A times -k: if A has a component of small order, the result
         // differs.
         let product = self.add_to(EdwardsPoint::identity(), &k);
@@ -248,6 +235,7 @@ fn is_commitment(signature: &[u8], point: &CompressedEdwardsY) -> bool {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
+    use curve25519_dalek::constants::EIGHT_TORSION;
     use ed25519_dalek::{Signer as _, SigningKey};
     use proptest::prelude::*;
 

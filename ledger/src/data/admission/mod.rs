@@ -4,13 +4,18 @@
 //! correctly signed. A node checks this for every submitted entry, and again for committed ones
 //! (`apply::Proposal`), so that a malicious leader cannot add invalid entries. An entry that fails
 //! leaves no trace on the ledger. Registration, time and rules are checked in `apply`.
+//!
+//! Whether a signature is valid depends on the edition of the entry's block. A proof does not show that edition, so
+//! the edition of the proof's checkpoint counts. A draft is in no block yet, and has to be valid in every edition.
 
 use bytes::Bytes;
 use cairn_proto::v1::{self, EntryKind, SignaturePurpose, Visibility};
 use prost::Message;
 
 use crate::chain::Chain;
+use crate::crypto::ed25519::Equation;
 use crate::data::transaction::{self, MAX_WRITES, TransactionError, VALUES_FIELD};
+use crate::edition::Edition;
 use crate::encoding::canonical::{self, CanonicalError};
 use crate::entry;
 use crate::hash::{self, Hash};
@@ -28,9 +33,8 @@ const NONCE_LEN: usize = 16;
 pub struct Admitted {
     /// BLAKE3 of the envelope.
     pub id: Hash,
-    /// A hash of envelope and signatures. It distinguishes copies of an entry with different
-    /// approvals.
-    pub signed_hash: Hash,
+    /// The equation by which the signatures were verified.
+    pub equation: Equation,
     /// The envelope, decoded.
     pub envelope: v1::Envelope,
     /// The entry as it was submitted.
@@ -38,6 +42,11 @@ pub struct Admitted {
 }
 
 impl Admitted {
+    /// A hash of envelope and signatures. It distinguishes copies of an entry with different approvals.
+    pub fn signed_hash(&self) -> Hash {
+        entry::signed_hash(&self.signed.envelope, &self.signed.signatures)
+    }
+
     /// The canonical bytes of the kind's message.
     pub fn body(&self) -> &Bytes {
         &self.signed.body
@@ -127,16 +136,15 @@ impl AdmissionError {
 pub struct Unverified(Admitted);
 
 impl Unverified {
+    /// BLAKE3 of the envelope.
+    pub fn id(&self) -> &Hash {
+        &self.0.id
+    }
+
     /// The public keys that the entry names as signers: the author's and the co-signers'.
     pub fn signers(&self) -> impl Iterator<Item = &[u8]> {
         let signatures = self.0.signed.signatures.iter();
         signatures.map(|signature| &signature.public_key[..])
-    }
-
-    /// Verifies the signatures.
-    pub fn verify(self, chain: &Chain) -> Result<Admitted, AdmissionError> {
-        verify_known(chain, &self.0.signed)?;
-        Ok(self.0)
     }
 }
 
@@ -156,15 +164,73 @@ pub fn decode(bytes: &Bytes) -> Result<v1::SignedEntry, AdmissionError> {
     Ok(canonical::decode_shared(bytes)?)
 }
 
-/// Checks an entry and its signatures.
+/// Checks a draft and its signatures, which have to be valid in every edition.
 pub fn admit(chain: &Chain, signed: v1::SignedEntry) -> Result<Admitted, AdmissionError> {
-    read(chain, signed)?.verify(chain)
+    admit_by(Equation::Strict, chain, signed)
 }
 
-/// The first part of [`admit`], without signature verification, for callers that check the signers
-/// first.
+/// Checks an entry and its signatures for a block or a checkpoint of this edition.
+pub fn admit_in(
+    edition: impl Into<Edition>,
+    chain: &Chain,
+    signed: v1::SignedEntry,
+) -> Result<Admitted, AdmissionError> {
+    admit_by(entry::equation_in(edition), chain, signed)
+}
+
+fn admit_by(
+    equation: Equation,
+    chain: &Chain,
+    signed: v1::SignedEntry,
+) -> Result<Admitted, AdmissionError> {
+    let entry = parse(chain, signed)?;
+    verdicts(equation, chain, &[&entry]).remove(0)?;
+    Ok(Admitted { equation, ..entry })
+}
+
+/// The first part of admission, without the signatures, for callers that check the signers first.
 pub fn read(chain: &Chain, signed: v1::SignedEntry) -> Result<Unverified, AdmissionError> {
     parse(chain, signed).map(Unverified)
+}
+
+/// The second part of admission: verifies the signatures of all entries that were read, in one batch. Errors keep
+/// their positions. From edition 11, an invalid signature makes the whole batch several times slower.
+pub fn verify_all<E: From<AdmissionError>>(
+    edition: impl Into<Edition>,
+    chain: &Chain,
+    entries: Vec<Result<Unverified, E>>,
+) -> Vec<Result<Admitted, E>> {
+    let equation = entry::equation_in(edition);
+    let parsed = Vec::from_iter(entries.iter().flatten().map(|entry| &entry.0));
+    let mut verdicts = verdicts(equation, chain, &parsed).into_iter();
+    let admit = |entry: Result<Unverified, E>| {
+        let Unverified(entry) = entry?;
+        verdicts.next().expect("each entry has a verdict")?;
+        Ok(Admitted { equation, ..entry })
+    };
+    entries.into_iter().map(admit).collect()
+}
+
+/// For each entry, whether all of its signatures are valid.
+pub(crate) fn verdicts(
+    equation: Equation,
+    chain: &Chain,
+    entries: &[&Admitted],
+) -> Vec<Result<(), AdmissionError>> {
+    let mut all = Vec::with_capacity(entries.len());
+    for entry in entries {
+        let signatures = entry.signed.signatures.iter();
+        all.extend(signatures.map(|signature| entry::signed(&chain.id, &entry.id, signature)));
+    }
+    let valid = equation.verify_all(&chain.keys, &all);
+    let mut rest = &valid[..];
+    let verdict = |entry: &&Admitted| {
+        let signatures = &entry.signed.signatures;
+        let own;
+        (own, rest) = rest.split_at(signatures.len());
+        require_all(signatures, own.iter().copied())
+    };
+    entries.iter().map(verdict).collect()
 }
 
 /// All checks except signature verification.
@@ -184,7 +250,7 @@ pub(crate) fn parse(chain: &Chain, signed: v1::SignedEntry) -> Result<Admitted, 
     check_signers(&envelope, &signed.signatures)?;
     Ok(Admitted {
         id: hash::plain(&signed.envelope),
-        signed_hash: entry::signed_hash(&signed.envelope, &signed.signatures),
+        equation: Equation::Strict,
         envelope,
         signed,
     })
@@ -265,31 +331,46 @@ pub(crate) fn check_signers(
     }
 }
 
-/// Whether all signatures of an envelope are valid.
+/// Checks that all signatures of an envelope are valid in every edition, as those of a draft or a disaster recovery
+/// have to be.
 pub fn verify_signatures(
     chain_id: &Hash,
     envelope: &[u8],
     signatures: &[v1::Signature],
 ) -> Result<(), AdmissionError> {
-    all(signatures, |signature| {
-        entry::verify(chain_id, envelope, signature)
-    })
+    verify_signatures_by(Equation::Strict, chain_id, envelope, signatures)
 }
 
-/// Like [`verify_signatures`], but faster for keys that sign often on this ledger.
-pub(crate) fn verify_known(chain: &Chain, signed: &v1::SignedEntry) -> Result<(), AdmissionError> {
-    all(&signed.signatures, |signature| {
-        entry::verify_known(chain, &signed.envelope, signature)
-    })
-}
-
-fn all(
+/// Checks that all signatures of an envelope are valid in the block with this header, or under it as a checkpoint.
+pub fn verify_recorded_signatures(
+    header: &v1::Header,
+    envelope: &[u8],
     signatures: &[v1::Signature],
-    verifies: impl Fn(&v1::Signature) -> bool,
 ) -> Result<(), AdmissionError> {
-    match signatures.iter().find(|signature| !verifies(signature)) {
+    let chain_id = Hash::from_slice(&header.chain_id).unwrap_or_default();
+    let equation = entry::equation_in(header.rules_version);
+    verify_signatures_by(equation, &chain_id, envelope, signatures)
+}
+
+fn verify_signatures_by(
+    equation: Equation,
+    chain_id: &Hash,
+    envelope: &[u8],
+    signatures: &[v1::Signature],
+) -> Result<(), AdmissionError> {
+    let id = hash::plain(envelope);
+    let is_valid = |signature| equation.verify(&entry::signed(chain_id, &id, signature));
+    require_all(signatures, signatures.iter().map(is_valid))
+}
+
+/// Fails with the first of the signatures that is not `valid`.
+fn require_all(
+    signatures: &[v1::Signature],
+    valid: impl Iterator<Item = bool>,
+) -> Result<(), AdmissionError> {
+    match signatures.iter().zip(valid).find(|(_, is_valid)| !is_valid) {
         None => Ok(()),
-        Some(signature) => Err(AdmissionError::BadSignature {
+        Some((signature, _)) => Err(AdmissionError::BadSignature {
             public_key: hex::encode(&signature.public_key),
         }),
     }

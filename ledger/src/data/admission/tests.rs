@@ -25,7 +25,7 @@ fn an_admitted_entry_is_the_submitted_one_with_its_id_and_leaf() {
     assert_eq!(admitted.signed, entry);
     assert_eq!(admitted.id, id(&entry));
     assert_eq!(
-        admitted.signed_hash,
+        admitted.signed_hash(),
         entry::signed_hash(&entry.envelope, &entry.signatures)
     );
     assert_eq!(admitted.author_key(), public(NOTARY));
@@ -49,7 +49,7 @@ fn the_id_is_the_envelopes_and_the_leaf_is_of_the_signatures_too() {
     };
     let (alone, approved) = (admit(&[]), admit(&[HEALTH]));
     assert_eq!(alone.id, approved.id);
-    assert_ne!(alone.signed_hash, approved.signed_hash);
+    assert_ne!(alone.signed_hash(), approved.signed_hash());
 }
 
 #[test]

@@ -37,8 +37,7 @@ use crate::runtime::{allowance, idempotency, signers};
 pub use crate::runtime::ctx::RuleCaches;
 pub use crate::runtime::ctx::{Awaited, Caches};
 pub use crate::runtime::rejection::Rejection;
-pub use proposal::Proposal;
-use proposal::ProposedEntry;
+pub use proposal::{FindAdmitted, Proposal};
 pub use restart::{NoRestart, restart};
 
 /// Why a block could not be applied. Fatal: the node stops.
@@ -181,7 +180,7 @@ pub fn replay(
     place: Place,
 ) -> Result<Applied, ApplyError> {
     let empty = EmptyCaches::new();
-    let proposal = Proposal::of(chain, proposal.clone(), &|_| false);
+    let proposal = Proposal::of(chain, proposal.clone());
     apply(chain, state, empty.caches(), &proposal, place)
 }
 
@@ -239,11 +238,11 @@ pub fn apply(
         members::note_certificate(&mut ctx, known)?;
     }
     let mut block = Block::after(&parent);
-    let admitted = proposal.entries.iter().flat_map(|entry| &entry.admitted);
-    block.recorded = records::recorded_among(state, admitted.map(|entry| entry.id))?;
-    for entry in &proposal.entries {
-        if let Some(admitted) = block.acceptable(&ctx, entry) {
-            block.record(&mut ctx, admitted, &entry.bytes)?;
+    let admitted = proposal.admitted_in(ctx.edition, chain);
+    block.recorded = records::recorded_among(state, admitted.iter().map(|(entry, _)| entry.id))?;
+    for (entry, bytes) in admitted {
+        if block.is_acceptable(&ctx, entry) {
+            block.record(&mut ctx, entry, bytes)?;
         }
         // Entries after a membership change leave no trace and can be submitted again: the change's
         // block is the last of its epoch.
@@ -547,10 +546,10 @@ fn check_known_in(edition: u32, entry: &Admitted) -> Decided {
     Ok(())
 }
 
-/// Whether the entry's kind may require approvals. Chunks, which are many and large, need none.
+/// Whether only the whole rule shows if the entry has the right approvals.
 fn depends_on_approvals(entry: &Admitted) -> bool {
-    let bulk = kinds::of(entry.envelope.kind()).is_some_and(|kind| kind.bulk);
-    !bulk || entry.approvals().next().is_some()
+    let kind = kinds::of(entry.envelope.kind());
+    kind.is_none_or(|kind| kind.is_run_at_admission) || entry.approvals().next().is_some()
 }
 
 /// Whether an entry with this reason leaves no trace. The id covers only the envelope, not the
@@ -591,17 +590,12 @@ impl Block {
         }
     }
 
-    /// The entry, unless it is malformed or was recorded before.
-    fn acceptable<'a>(
-        &self,
-        ctx: &Ctx<'_, '_>,
-        proposed: &'a ProposedEntry,
-    ) -> Option<&'a Admitted> {
-        let entry = proposed.admitted.as_ref()?;
+    /// Whether the entry is well-formed in this edition, and was not recorded before.
+    fn is_acceptable(&self, ctx: &Ctx<'_, '_>, entry: &Admitted) -> bool {
         // To programs that know only this edition of the rules, an envelope with a later kind is malformed.
         let envelope = v1::Envelope::schema();
-        canonical::check_in(ctx.edition.number(), envelope, &entry.signed.envelope).ok()?;
-        (!self.recorded.contains(&entry.id)).then_some(entry)
+        canonical::check_in(ctx.edition.number(), envelope, &entry.signed.envelope).is_ok()
+            && !self.recorded.contains(&entry.id)
     }
 
     /// Decides about an entry and stores its `bytes` with its outcome. Rejected entries are stored,
@@ -612,14 +606,14 @@ impl Block {
         entry: &Admitted,
         bytes: &Bytes,
     ) -> Result<(), StateError> {
-        let dropped = DroppedEntry {
+        let dropped = || DroppedEntry {
             entry_id: entry.id,
-            signed_hash: entry.signed_hash,
+            signed_hash: entry.signed_hash(),
         };
         ctx.leaf_index = self.next_leaf;
         ctx.position = self.outcomes.len() as u32;
         let Ok(signed) = authenticated(ctx, entry)? else {
-            self.dropped.push(dropped);
+            self.dropped.push(dropped());
             return Ok(());
         };
         let (decided, detail) = match (decide(ctx, &signed)?, ctx.take_tolerated()) {
@@ -628,7 +622,7 @@ impl Block {
         };
         let work = ctx.take_work();
         if decided.as_ref().is_err_and(leaves_no_trace) {
-            self.dropped.push(dropped);
+            self.dropped.push(dropped());
             return Ok(());
         }
         let weight = bytes.len() as u64 + work;

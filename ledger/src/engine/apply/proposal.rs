@@ -1,7 +1,10 @@
 //! Reads a proposal and checks its entries as far as that needs no state.
 //!
 //! The result depends only on the chain and the payload, so a node may prepare it on another
-//! thread. An entry is recorded with the very bytes of the payload, which were found to be
+//! thread. Signatures can be verified there too, for the edition that the block will probably have. If the block
+//! needs another equation, `apply` verifies them again.
+//!
+//! An entry is recorded with the very bytes of the payload, which were found to be
 //! canonical. Who is registered, and which entries were recorded before, is checked in `apply`.
 
 use std::mem;
@@ -11,6 +14,7 @@ use cairn_proto::v1;
 use prost::Message as _;
 
 use crate::chain::Chain;
+use crate::crypto::ed25519::Equation;
 use crate::data::admission::{self, Admitted};
 use crate::edition::{Edition, TRANSACTIONS};
 use crate::encoding::canonical;
@@ -31,25 +35,29 @@ pub struct Proposal {
     /// All fields except the entries.
     pub(super) fields: v1::Proposal,
     /// The entries that fit into a block.
-    pub(super) entries: Vec<ProposedEntry>,
+    entries: Vec<ProposedEntry>,
     /// Whether any entry has values, even one that is invalid or does not fit.
     has_values: bool,
 }
 
 /// One entry of a proposal, after the checks without state.
 #[derive(Debug, Clone)]
-pub(super) struct ProposedEntry {
+struct ProposedEntry {
     /// The canonical bytes of the `SignedEntry`.
-    pub(super) bytes: Bytes,
-    /// The entry, if it is well-formed and its signatures verify.
-    pub(super) admitted: Option<Admitted>,
+    bytes: Bytes,
+    /// The entry, if it is well-formed.
+    parsed: Option<Admitted>,
+    /// Whether its signatures are valid, if they were verified, and by which equation.
+    verdict: Option<(Equation, bool)>,
 }
+
+/// Finds an entry among those that this node has admitted, so that it is not checked again.
+pub type FindAdmitted<'a> = &'a dyn Fn(&v1::SignedEntry) -> Option<Admitted>;
 
 impl Proposal {
     /// Reads the proposal in a committed payload. Bytes that are no canonical `Proposal` count as
-    /// an empty one on every node, so a leader cannot stop the ledger with invalid bytes. `known`
-    /// says for a leaf hash whether this node has already verified the entry's signatures.
-    pub fn read(chain: &Chain, payload: &Bytes, known: &dyn Fn(&Hash) -> bool) -> Proposal {
+    /// an empty one on every node, so a leader cannot stop the ledger with invalid bytes.
+    pub fn read(chain: &Chain, payload: &Bytes, known: FindAdmitted<'_>) -> Proposal {
         let mut fields: v1::Proposal = canonical::decode_shared(payload).unwrap_or_default();
         let has_values = has_values(&fields);
         // A running ledger has no restart; only [`super::restart`] makes one.
@@ -69,19 +77,73 @@ impl Proposal {
     }
 
     /// Reads the proposal that a recorded block contains.
-    pub fn of(chain: &Chain, mut fields: v1::Proposal, known: &dyn Fn(&Hash) -> bool) -> Proposal {
+    pub fn of(chain: &Chain, mut fields: v1::Proposal) -> Proposal {
         let has_values = has_values(&fields);
         let entries = mem::take(&mut fields.entries).into_iter();
         let entries = entries.map(|signed| {
             let bytes = canonical::encode(&signed);
             (signed, bytes)
         });
-        let entries = parse(chain, entries, known);
+        let entries = parse(chain, entries, &|_| None);
         Proposal {
             fields,
             entries,
             has_values,
         }
+    }
+
+    /// Verifies the signatures ahead of `apply`, for a block of this edition.
+    pub fn verified_in(mut self, edition: impl Into<Edition>, chain: &Chain) -> Proposal {
+        let equation = entry::equation_in(edition);
+        let verdicts = self.verdicts(equation, chain);
+        for (entry, is_valid) in self.entries.iter_mut().zip(verdicts) {
+            entry.verdict = Some((equation, is_valid));
+        }
+        self
+    }
+
+    /// Takes all signatures as valid in a block of this edition. The caller must have verified them.
+    pub fn trusted_in(mut self, edition: impl Into<Edition>) -> Proposal {
+        let equation = entry::equation_in(edition);
+        for entry in &mut self.entries {
+            entry.verdict = Some((equation, true));
+        }
+        self
+    }
+
+    /// The entries that are well-formed and correctly signed in a block of this edition, each with its bytes.
+    pub(super) fn admitted_in(&self, edition: Edition, chain: &Chain) -> Vec<(&Admitted, &Bytes)> {
+        let verdicts = self.verdicts(entry::equation_in(edition), chain);
+        let valid = self
+            .entries
+            .iter()
+            .zip(verdicts)
+            .filter(|(_, is_valid)| *is_valid);
+        valid
+            .filter_map(|(entry, _)| Some((entry.parsed.as_ref()?, &entry.bytes)))
+            .collect()
+    }
+
+    /// Whether each entry's signatures are valid. Those without a verdict by this equation are verified in one batch.
+    fn verdicts(&self, equation: Equation, chain: &Chain) -> Vec<bool> {
+        let mut verdicts = vec![false; self.entries.len()];
+        let mut positions = Vec::new();
+        let mut unverified = Vec::new();
+        for (position, entry) in self.entries.iter().enumerate() {
+            match (&entry.parsed, entry.verdict) {
+                (None, _) => {}
+                (_, Some((used, is_valid))) if used == equation => verdicts[position] = is_valid,
+                (Some(parsed), _) => {
+                    positions.push(position);
+                    unverified.push(parsed);
+                }
+            }
+        }
+        let computed = admission::verdicts(equation, chain, &unverified);
+        for (position, verdict) in positions.into_iter().zip(computed) {
+            verdicts[position] = verdict.is_ok();
+        }
+        verdicts
     }
 
     /// Programs that know only an edition without transactions cannot decode a proposal with values, and take it for
@@ -115,7 +177,7 @@ impl Proposal {
             let kind = kinds::of(entry.envelope.kind())?;
             Some((kind.reads)(&entry.envelope.subject, entry.body()))
         };
-        let admitted = self.entries.iter().flat_map(|entry| &entry.admitted);
+        let admitted = self.entries.iter().flat_map(|entry| &entry.parsed);
         admitted.filter_map(keys).flatten().collect()
     }
 
@@ -134,38 +196,23 @@ fn has_values(proposal: &v1::Proposal) -> bool {
 fn parse(
     chain: &Chain,
     entries: impl Iterator<Item = (v1::SignedEntry, Bytes)>,
-    known: &dyn Fn(&Hash) -> bool,
+    known: FindAdmitted<'_>,
 ) -> Vec<ProposedEntry> {
     let limits = chain.limits();
     let mut room = limits.max_block_bytes as usize;
     let parse = |(signed, bytes): (v1::SignedEntry, Bytes)| {
         debug_assert_eq!(signed.encoded_len(), bytes.len());
         room = room.checked_sub(bytes.len())?;
-        let admitted = admission::parse(chain, signed).ok();
-        Some(ProposedEntry { bytes, admitted })
+        // A copy with the same id can have other signatures, another body or other values.
+        let admitted = known(&signed).filter(|admitted| admitted.signed == signed);
+        Some(ProposedEntry {
+            bytes,
+            verdict: admitted.as_ref().map(|admitted| (admitted.equation, true)),
+            parsed: admitted.or_else(|| admission::parse(chain, signed).ok()),
+        })
     };
     let entries = entries.take(limits.max_block_entries as usize);
-    let mut entries: Vec<_> = entries.map_while(parse).collect();
-    verify(chain, &mut entries, known);
-    entries
-}
-
-/// Marks entries with an invalid signature as not admitted. All signatures are verified together, which is faster.
-fn verify(chain: &Chain, entries: &mut [ProposedEntry], known: &dyn Fn(&Hash) -> bool) {
-    let (mut places, mut all) = (Vec::new(), Vec::new());
-    for (place, entry) in entries.iter().enumerate() {
-        let admitted = entry.admitted.as_ref();
-        if let Some(admitted) = admitted.filter(|admitted| !known(&admitted.signed_hash)) {
-            for signature in &admitted.signed.signatures {
-                places.push(place);
-                all.push(entry::signed(chain, &admitted.signed.envelope, signature));
-            }
-        }
-    }
-    let valid = chain.keys.verify_all(&all);
-    for (place, _) in places.into_iter().zip(valid).filter(|(_, valid)| !valid) {
-        entries[place].admitted = None;
-    }
+    entries.map_while(parse).collect()
 }
 
 #[cfg(test)]
@@ -180,9 +227,7 @@ mod tests {
     #[test]
     fn documents_and_the_codes_of_every_kind_that_lists_them_are_read_ahead() {
         let ledger = Ledger::new();
-        let keys = |entry| {
-            Proposal::of(&ledger.chain, ledger.proposal(vec![entry]), &|_| false).keys_to_read()
-        };
+        let keys = |entry| Proposal::of(&ledger.chain, ledger.proposal(vec![entry])).keys_to_read();
         let document = map_key(evidence::NAMESPACE, &testing::document(1).0);
         assert_eq!(keys(ledger.evidence(1)), [document]);
         let (codes, mut listing) = ([[1; 32], [2; 32]], 0);
@@ -229,20 +274,20 @@ mod tests {
         };
         let built = Proposal::built_on(&canonical::encode(&built));
         assert_eq!(built, Some((7, Hash([9; 32]))));
-        let read = Proposal::read(&ledger.chain, &payload, &|_| false);
-        let of = Proposal::of(&ledger.chain, fields.clone(), &|_| false);
+        let read = Proposal::read(&ledger.chain, &payload, &|_| None);
+        let of = Proposal::of(&ledger.chain, fields.clone());
         for (at, entry) in entries.iter().enumerate() {
             let bytes = &read.entries[at].bytes;
             assert_eq!(*bytes, canonical::encode(entry));
             assert_eq!(*bytes, of.entries[at].bytes);
             assert!(payload.as_ptr_range().contains(&bytes.as_ptr()), "a slice");
-            assert_eq!(read.entries[at].admitted.is_some(), at != 1);
+            assert_eq!(read.entries[at].parsed.is_some(), at != 1);
         }
         assert_eq!(read.certificate(), fields.certificate.as_ref());
 
         for garbage in [&payload[1..], &payload[..payload.len() - 1], b"garbage"] {
             let garbage = Bytes::copy_from_slice(garbage);
-            let read = Proposal::read(&ledger.chain, &garbage, &|_| false);
+            let read = Proposal::read(&ledger.chain, &garbage, &|_| None);
             assert_eq!(read.fields, v1::Proposal::default());
             assert!(read.entries.is_empty());
         }

@@ -6,6 +6,7 @@
 #![allow(clippy::unwrap_used)]
 
 mod rejected;
+mod signatures;
 mod verdicts;
 
 use cairn_proto::v1::{self, CodeStatus, EntryKind};

@@ -112,7 +112,7 @@ impl Records<'_> {
             "its outcomes are not those of its header",
         )?;
         for (position, outcome) in (0u32..).zip(&block.outcomes) {
-            self.entry(height, parent, position, outcome)?;
+            self.entry(&header, parent, position, outcome)?;
         }
         ensure(
             header.tree_size == self.size,
@@ -176,11 +176,12 @@ impl Records<'_> {
 
     fn entry(
         &mut self,
-        height: u64,
+        header: &v1::Header,
         parent: &Hash,
         position: u32,
         outcome: &v1::Outcome,
     ) -> Result<(), StateError> {
+        let height = header.height;
         let place = [&height.to_be_bytes()[..], &position.to_be_bytes()].concat();
         let name = || format!("entry {position} of block {height}");
         let record = self.entries.expect(&place)?;
@@ -249,7 +250,7 @@ impl Records<'_> {
             // No root covers the signatures of a rejected entry, or whether there are any.
             admission::check_signers(&envelope, &signed.signatures)
                 .map_err(|error| corrupt(name(), error))?;
-            admission::verify_signatures(self.chain_id, &signed.envelope, &signed.signatures)
+            admission::verify_recorded_signatures(header, &signed.envelope, &signed.signatures)
                 .map_err(|error| corrupt(name(), error))?;
         }
         Ok(())

@@ -19,6 +19,7 @@ use tonic::{Request, Status};
 use super::address::{AddressLimits, Proxies, is_listed, subscriber};
 use super::calls::Place;
 use super::forwarded::{ForwardedCall, ForwardedClients};
+use super::reputation::Reputation;
 use crate::api::errors::overloaded;
 
 /// The most connections on one listener. Each costs a file descriptor and some tens of kilobytes.
@@ -87,6 +88,7 @@ struct State {
     caller: OnceLock<String>,
     /// Whether it uses TLS, or comes from this machine.
     is_private: AtomicBool,
+    reputation: Reputation,
 }
 
 /// Marks a call that takes its permit for a long read only after the read barrier. Otherwise a few reads that wait for
@@ -123,6 +125,7 @@ impl Connection {
             end: CancellationToken::new(),
             caller: OnceLock::new(),
             is_private: AtomicBool::new(false),
+            reputation: Reputation::default(),
         };
         Self(Arc::new(state), None, None)
     }
@@ -167,6 +170,11 @@ impl Connection {
     /// Whether nobody on the network can read it.
     pub fn is_private(&self) -> bool {
         self.0.is_private.load(Ordering::Relaxed)
+    }
+
+    /// What the connection has submitted so far.
+    pub fn reputation(&self) -> &Reputation {
+        &self.0.reputation
     }
 
     /// The limits shared by all calls from the client's address.

@@ -6,6 +6,7 @@
 //! - `calls`: calls in progress on public connections. `announcer`: tells clients how many they may make.
 //! - `request_budget`: memory and time of requests that have not arrived completely.
 //! - `response_budget`: memory and time of responses that were not read yet.
+//! - `reputation`: whose signatures are verified in a batch with those of others.
 //! - `deadline`: how long a call may take.
 //! - `pools`: the threads on which calls run, and load shedding.
 
@@ -16,6 +17,7 @@ pub mod connections;
 pub mod deadline;
 mod forwarded;
 pub mod pools;
+pub mod reputation;
 pub mod request_budget;
 pub mod response_budget;
 

@@ -120,11 +120,12 @@ impl LedgerService for LedgerApi {
         &self,
         request: Request<v1::SubmitEntryRequest>,
     ) -> Result<Response<v1::SubmitEntryResponse>, Status> {
+        let connection = Connection::of(&request)?;
         let (metadata, _, request) = request.into_parts();
         let wait_for = awaited(request.wait_for());
         let status = self
             .submission()?
-            .submit(request.entry, wait_for, &metadata)
+            .submit(request.entry, wait_for, &metadata, connection.reputation())
             .await?;
         Ok(Response::new(v1::SubmitEntryResponse {
             status: Some(status),
@@ -135,12 +136,13 @@ impl LedgerService for LedgerApi {
         &self,
         request: Request<Streaming<v1::SubmitEntriesRequest>>,
     ) -> Result<Response<Self::SubmitEntriesStream>, Status> {
-        let permit = Connection::of(&request)?.stream()?;
+        let connection = Connection::of(&request)?;
+        let permit = connection.stream()?;
         let (out, receiver) = mpsc::channel(STREAM_BUFFER);
         let work = self
             .submission()?
             .clone()
-            .submit_stream(request.into_inner(), out);
+            .submit_stream(request.into_inner(), out, connection);
         tokio::spawn(async move {
             work.await;
             drop(permit);

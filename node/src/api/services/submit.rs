@@ -10,7 +10,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use cairn_consensus::{Core, EntryReport, NotAdmitted, SubmitOutcome, SubmitRejected};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::data::admission::Admitted;
+use cairn_ledger::data::admission::{AdmissionError, Admitted};
 use cairn_ledger::data::state::{StateError, StateRead};
 use cairn_ledger::engine::apply::{self, DryRun, Rejection};
 use cairn_ledger::engine::kinds;
@@ -28,7 +28,9 @@ use tonic::{Code, Status, Streaming};
 
 use super::draft_check::DraftCheck;
 use crate::api::errors::{self, Failure, invalid, overloaded, reason};
+use crate::api::limits::connections::Connection;
 use crate::api::limits::deadline::grpc_timeout;
+use crate::api::limits::reputation::Reputation;
 use crate::api::limits::request_budget::IDLE_TIMEOUT;
 
 /// How long a call waits for the outcome if the client sets no deadline.
@@ -87,8 +89,13 @@ impl Submission {
         entry: Bytes,
         wait_for: v1::WaitFor,
         metadata: &MetadataMap,
+        reputation: &Reputation,
     ) -> Result<v1::EntryStatus, Status> {
-        let entry = self.admit_for_block(&entry)?;
+        let entry = self
+            .admit_for_block(vec![required(entry)?], reputation)
+            .await
+            .remove(0)?;
+        let earns_reputation = self.earns_reputation(&entry, reputation);
         let permit = self.waiting.try_acquire();
         let wait = if permit.is_ok() {
             wait_time(metadata)
@@ -101,6 +108,9 @@ impl Submission {
         let outcome = self.core.submit_and_wait(&entry, wait_for, deadline).await;
         let outcome = outcome.map_err(errors::state)?;
         let status = self.status(&entry, outcome, deadline).await?;
+        if earns_reputation {
+            reputation.note_new_entry();
+        }
         if status.state() == v1::EntryState::Rejected {
             return Err(rejected_by_rule(&status));
         }
@@ -117,7 +127,8 @@ impl Submission {
         if self.core.view().is_none() {
             return Err(errors::no_view());
         }
-        let entry = self.admit(&entry)?;
+        let entry = self.core.admit(&required(entry)?).map_err(not_admitted)?;
+        self.drafts.refuse_outdated(&entry)?;
         let permit = self.waiting.try_acquire();
         let _permit = permit.map_err(|_| overloaded("too many entries are pending"))?;
         // The next block follows the applied state, which is far past the view while nothing is certified.
@@ -271,19 +282,41 @@ impl Submission {
         explained.unwrap_or_else(|_| Ok(String::new()))
     }
 
-    fn admit(&self, entry: &Bytes) -> Result<Admitted, Status> {
-        if entry.is_empty() {
-            return Err(invalid("entry", "is missing"));
+    /// Admits the entries of one call. The results may end early, with an error.
+    async fn admit_for_block(
+        &self,
+        entries: Vec<Bytes>,
+        reputation: &Reputation,
+    ) -> Vec<Result<Admitted, Status>> {
+        let check = |admitted: Result<Admitted, NotAdmitted>| {
+            if let Err(NotAdmitted::Invalid(AdmissionError::BadSignature { .. })) = admitted {
+                reputation.note_invalid_signature();
+            }
+            let entry = admitted.map_err(not_admitted)?;
+            self.drafts.refuse_outdated(&entry)?;
+            self.drafts.refuse_unapproved(&entry)?;
+            Ok(entry)
+        };
+        if reputation.is_good() {
+            let admitted = self.core.admit_in_group(entries).await;
+            return admitted.into_iter().map(check).collect();
         }
-        let entry = self.core.admit(entry).map_err(not_admitted)?;
-        self.drafts.refuse_outdated(&entry)?;
-        Ok(entry)
+        let mut results = Vec::with_capacity(entries.len());
+        for entry in &entries {
+            results.push(check(self.core.admit(entry)));
+            if results.last().is_some_and(Result::is_err) {
+                break;
+            }
+            // Other tasks of the thread get their turn.
+            tokio::task::coop::consume_budget().await;
+        }
+        results
     }
 
-    fn admit_for_block(&self, entry: &Bytes) -> Result<Admitted, Status> {
-        let entry = self.admit(entry)?;
-        self.drafts.refuse_unapproved(&entry)?;
-        Ok(entry)
+    /// Whether the connection gets a good reputation once this entry is queued.
+    fn earns_reputation(&self, entry: &Admitted, reputation: &Reputation) -> bool {
+        let is_unknown = |status: v1::EntryStatus| status.state() == v1::EntryState::Unknown;
+        !reputation.is_good() && self.core.entry_status(&entry.id).is_ok_and(is_unknown)
     }
 
     /// Submits a stream of entries in order, and sends their statuses to `out` in the same order.
@@ -292,7 +325,9 @@ impl Submission {
         self,
         mut entries: Streaming<v1::SubmitEntriesRequest>,
         out: mpsc::Sender<Result<v1::SubmitEntriesResponse, Status>>,
+        connection: Connection,
     ) {
+        let reputation = connection.reputation();
         let mut wait_for = None;
         let mut permit = None;
         let mut waiting = FuturesOrdered::new();
@@ -313,7 +348,17 @@ impl Submission {
                     let wanted = first.iter().flatten().map(|first| first.wait_for()).next();
                     let wait_for = *wait_for.get_or_insert(awaited(wanted.unwrap_or_default()));
                     let max_bytes = STREAM_BYTES - in_flight_bytes;
-                    let (admitted, end) = self.admit_ready(first, &mut entries, room, max_bytes).await;
+                    let (arrived, mut end) = take_arrived(first, &mut entries, room, max_bytes);
+                    let mut admitted = Vec::with_capacity(arrived.len());
+                    for result in self.admit_for_block(arrived, reputation).await {
+                        match result {
+                            Ok(entry) => admitted.push(entry),
+                            Err(status) => {
+                                end = Some(StreamEnd::Failed(status));
+                                break;
+                            }
+                        }
+                    }
                     if permit.is_none() && !admitted.is_empty() {
                         permit = self.writers.clone().try_acquire_owned().ok();
                         if permit.is_none() {
@@ -323,7 +368,11 @@ impl Submission {
                             continue;
                         }
                     }
+                    let earns_reputation = admitted.first().is_some_and(|first| self.earns_reputation(first, reputation));
                     let (queued, unqueued) = self.enqueue(admitted, wait_for).await;
+                    if earns_reputation && !queued.is_empty() {
+                        reputation.note_new_entry();
+                    }
                     for entry in queued {
                         in_flight_bytes += entry.signed.encoded_len();
                         waiting.push_back(self.clone().outcome(entry, wait_for));
@@ -355,34 +404,6 @@ impl Submission {
         (entry.signed.encoded_len(), answer)
     }
 
-    /// Admits `next`, and further entries as long as they have arrived meanwhile. A client sends faster than this node
-    /// verifies, so a long list gets large blocks, and nobody waits for a timer.
-    async fn admit_ready(
-        &self,
-        mut next: Option<Result<v1::SubmitEntriesRequest, Status>>,
-        entries: &mut Streaming<v1::SubmitEntriesRequest>,
-        max: usize,
-        max_bytes: usize,
-    ) -> (Vec<Admitted>, Option<StreamEnd>) {
-        let (mut admitted, mut bytes) = (Vec::new(), 0);
-        while let Some(request) = next {
-            bytes += request.as_ref().map_or(0, |request| request.entry.len());
-            let request = request.map_err(errors::with_error_info);
-            match request.and_then(|request| self.admit_for_block(&request.entry)) {
-                Ok(entry) => admitted.push(entry),
-                Err(status) => return (admitted, Some(StreamEnd::Failed(status))),
-            }
-            // Other tasks of the thread get their turn.
-            tokio::task::coop::consume_budget().await;
-            let has_room = admitted.len() < max && bytes < max_bytes;
-            match has_room.then(|| entries.next().now_or_never()).flatten() {
-                Some(ready) => next = ready,
-                None => return (admitted, None),
-            }
-        }
-        (admitted, Some(StreamEnd::ByClient))
-    }
-
     /// Queues entries in order, up to the first refusal. Returns the queued entries and that refusal.
     async fn enqueue(
         &self,
@@ -405,6 +426,43 @@ impl Submission {
         let ledger_ms = newest.map_or(0, |view| view.checkpoint().header().timestamp_ms);
         rejection(id, rejected, next_hour(self.core.now_ms(), ledger_ms))
     }
+}
+
+/// Takes `next`, and the further entries that have arrived already. A client sends faster than this node verifies, so a
+/// long list gets large blocks, and nobody waits for a timer.
+fn take_arrived(
+    mut next: Option<Result<v1::SubmitEntriesRequest, Status>>,
+    entries: &mut Streaming<v1::SubmitEntriesRequest>,
+    max: usize,
+    max_bytes: usize,
+) -> (Vec<Bytes>, Option<StreamEnd>) {
+    let mut arrived = Vec::new();
+    let mut bytes = 0;
+    while let Some(request) = next {
+        match request
+            .map_err(errors::with_error_info)
+            .and_then(|request| required(request.entry))
+        {
+            Ok(entry) => {
+                bytes += entry.len();
+                arrived.push(entry);
+            }
+            Err(status) => return (arrived, Some(StreamEnd::Failed(status))),
+        }
+        let has_room = arrived.len() < max && bytes < max_bytes;
+        match has_room.then(|| entries.next().now_or_never()).flatten() {
+            Some(ready) => next = ready,
+            None => return (arrived, None),
+        }
+    }
+    (arrived, Some(StreamEnd::ByClient))
+}
+
+fn required(entry: Bytes) -> Result<Bytes, Status> {
+    if entry.is_empty() {
+        return Err(invalid("entry", "is missing"));
+    }
+    Ok(entry)
 }
 
 /// How a stream ended.

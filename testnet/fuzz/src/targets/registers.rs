@@ -112,7 +112,7 @@ impl Registers {
                 entries: vec![entry.signed.clone()],
                 ..Default::default()
             };
-            let proposal = Proposal::of(chain, proposal, &|_| true);
+            let proposal = Proposal::of(chain, proposal).trusted_in(chain.genesis.rules_version);
             let caches = caches.with_map(&map_cache);
             let block = apply::apply(chain, &state, caches, &proposal, Place::default())?;
             let is_accepted = matches!(&block.outcomes[..], [outcome] if outcome.rejected == 0);

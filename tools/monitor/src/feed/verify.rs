@@ -115,7 +115,7 @@ pub(super) fn verify(
         if at < replayed {
             block.replay = Replay::Yes(Box::new(verified_proposal(chain, &block.block)));
         } else if forged.is_none() {
-            forged = forged_signature(chain, &block.entries).map(|why| (at, why));
+            forged = forged_signature(block.cursor.header(), &block.entries).map(|why| (at, why));
         }
         blocks.push(block);
     }
@@ -184,14 +184,14 @@ fn lacks_public_body(entry: &BlockEntry) -> bool {
 }
 
 /// Describes the first entry that its author did not sign, or that has an invalid approval.
-fn forged_signature(chain: &Chain, entries: &[BlockEntry]) -> Option<String> {
+fn forged_signature(header: &v1::Header, entries: &[BlockEntry]) -> Option<String> {
     entries.iter().find_map(|entry| {
         let (id, signatures) = (entry.id, &entry.signed.signatures);
         let is_authors = |signature: &v1::Signature| {
             signature.purpose() == v1::SignaturePurpose::Author
                 && signature.public_key == entry.envelope.author
         };
-        match admission::verify_signatures(&chain.id, &entry.signed.envelope, signatures) {
+        match admission::verify_recorded_signatures(header, &entry.signed.envelope, signatures) {
             Ok(()) if signatures.iter().any(is_authors) => None,
             Ok(()) => Some(format!("entry {id} is not signed by its author")),
             Err(error) => Some(format!("entry {id}: {error}")),

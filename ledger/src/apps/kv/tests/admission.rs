@@ -111,7 +111,7 @@ fn another_kind_with_values_leaves_no_trace() {
 }
 
 fn apply_payload(ledger: &Ledger, payload: Bytes) -> apply::Applied {
-    let proposal = Proposal::read(&ledger.chain, &payload, &|_| false);
+    let proposal = Proposal::read(&ledger.chain, &payload, &|_| None);
     apply::apply(
         &ledger.chain,
         &ledger.state,

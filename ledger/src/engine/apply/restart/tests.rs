@@ -201,7 +201,7 @@ fn nobody_restarts_a_ledger_that_runs_nor_alone_nor_with_old_promises() {
     fields.restart = Some(entry.clone());
     fields.certificate = Some(lost.base.clone());
     let payload = canonical::encode(&fields);
-    let proposal = Proposal::read(&lost.ledger.chain, &payload, &|_| false);
+    let proposal = Proposal::read(&lost.ledger.chain, &payload, &|_| None);
     let Ledger { chain, state, .. } = &lost.ledger;
     let caches = lost.ledger.caches();
     let block = apply::apply(chain, state, caches, &proposal, Place::default()).unwrap();

@@ -51,7 +51,7 @@ fn there_is_no_block_before_genesis_or_after_rules_that_are_unknown() {
     let mut ledger = Ledger::new();
     let nothing = MemoryState::default();
     let proposal = ledger.proposal(vec![]);
-    let read = Proposal::of(&ledger.chain, proposal.clone(), &|_| false);
+    let read = Proposal::of(&ledger.chain, proposal.clone());
     let applied = apply(&ledger.chain, &nothing, ledger.caches(), &read, PLACE);
     assert_eq!(applied, Err(ApplyError::NoGenesis));
 
@@ -334,14 +334,11 @@ proptest! {
                 let header = header_at(&ledger.state, tip.header.height).unwrap().unwrap();
                 proposal.certificate = Some(ledger.certificate(header, &[1, 2, 3]));
             }
-            let read = Proposal::of(&ledger.chain, proposal.clone(), &|_| false);
+            let read = Proposal::of(&ledger.chain, proposal.clone());
             let applied = apply(&ledger.chain, &ledger.state, ledger.caches(), &read, *place).unwrap();
             // A node that admitted the good ones before, on a state that is held otherwise.
-            let good = |leaf: &Hash| {
-                proposal.entries.iter().any(|signed| {
-                    admission::admit(&ledger.chain, signed.clone()).is_ok_and(|a| a.signed_hash == *leaf)
-                })
-            };
+            let edition = ledger.tip().header.rules_version;
+            let good = |signed: &v1::SignedEntry| admission::admit_in(edition, &ledger.chain, signed.clone()).ok();
             let (below, above) = split(&ledger.state);
             let mut elsewhere = Overlay::new(&below);
             elsewhere.extend(above);
@@ -357,7 +354,7 @@ proptest! {
             let block = read_block(&ledger.state, height, Bodies::All).unwrap().unwrap();
             let header: v1::Header = canonical::decode(&block.header).unwrap();
             if let Some(proposal) = &block.proposal {
-                let read = Proposal::of(&replayed.chain, proposal.clone(), &|_| false);
+                let read = Proposal::of(&replayed.chain, proposal.clone());
                 let again = apply(&replayed.chain, &replayed.state, replayed.caches(), &read, Place::of(&header));
                 let again = again.unwrap();
                 prop_assert_eq!(&again.header_bytes, &block.header);

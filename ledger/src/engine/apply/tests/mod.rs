@@ -369,10 +369,12 @@ fn who_strips_or_adds_an_approval_cannot_spend_the_entrys_id() {
 }
 
 #[test]
-fn admitted_before_spares_the_signatures_and_nothing_else() {
+fn an_admitted_entry_stands_in_only_for_an_identical_copy() {
     let ledger = Ledger::new();
-    let apply_known = |entries: Vec<v1::SignedEntry>, known: &dyn Fn(&Hash) -> bool| {
-        let proposal = Proposal::of(&ledger.chain, ledger.proposal(entries), known);
+    let edition = ledger.tip().header.rules_version;
+    let apply_beside = |admitted: &Admitted, entries: Vec<v1::SignedEntry>| {
+        let payload = canonical::encode(&ledger.proposal(entries));
+        let proposal = Proposal::read(&ledger.chain, &payload, &|_| Some(admitted.clone()));
         apply(
             &ledger.chain,
             &ledger.state,
@@ -382,27 +384,35 @@ fn admitted_before_spares_the_signatures_and_nothing_else() {
         )
         .unwrap()
     };
-    let apply_admitted = |entries| apply_known(entries, &|_| true);
-    let nothing = apply_admitted(vec![]);
+    let good = ledger.evidence(1);
+    let admitted = admission::admit_in(edition, &ledger.chain, good.clone()).unwrap();
+    let nothing = apply_beside(&admitted, vec![]);
     for (what, entry) in malformed(&ledger) {
-        let applied = apply_admitted(vec![entry]);
-        assert!(applied.writes == nothing.writes, "{what}");
+        assert!(
+            apply_beside(&admitted, vec![entry]).writes == nothing.writes,
+            "{what}"
+        );
     }
     for (what, entry) in badly_signed(&ledger) {
-        // A node that lied to itself would record it: the answer is trusted, and asked for by leaf.
+        assert!(
+            apply_beside(&admitted, vec![entry.clone()]) == nothing,
+            "{what}"
+        );
+        // The signatures of an admitted entry are not verified again.
+        let unverified = Admitted {
+            equation: admitted.equation,
+            ..admission::parse(&ledger.chain, entry.clone()).unwrap()
+        };
         assert_eq!(
-            apply_admitted(vec![entry.clone()]).outcomes.len(),
+            apply_beside(&unverified, vec![entry]).outcomes.len(),
             1,
             "{what}"
         );
-        let leaf = entry::signed_hash(&entry.envelope, &entry.signatures);
-        let applied = apply_known(vec![entry], &|asked| *asked != leaf);
-        assert!(applied == nothing, "{what}");
     }
-    let good = vec![ledger.evidence(1), ledger.evidence(1), ledger.evidence(2)];
+    let entries = vec![good.clone(), good, ledger.evidence(2)];
     assert_eq!(
-        apply_admitted(good.clone()),
-        ledger.apply(&ledger.proposal(good)).unwrap()
+        apply_beside(&admitted, entries.clone()),
+        ledger.apply(&ledger.proposal(entries)).unwrap()
     );
 }
 

@@ -27,6 +27,9 @@ final class Crypto {
           "26e8958fc2b227b045c3f489f2ef98f0d5dfac05d3c63339b13802886d53fc05",
           "c7176a703d4dd84fba3c0b760d10670f2a2053fa2c39ccc64ec7fd7792ac037a");
 
+  /** The first edition whose entries follow the cofactored equation. */
+  private static final int COFACTORED_SINCE = 11;
+
   private Crypto() {}
 
   static ByteString blake3(ByteString data) {
@@ -81,12 +84,25 @@ final class Crypto {
     return message.put(tag.getBytes(US_ASCII)).put(chainId.toByteArray());
   }
 
+  /** Whether the signature satisfies the strict equation. */
   static boolean isSigned(ByteString key, byte[] message, ByteString signature) {
+    return isWellFormed(key, signature)
+        && Ed25519.verify(signature.toByteArray(), 0, key.toByteArray(), 0, message, 0, message.length);
+  }
+
+  /** Whether the signature of an entry is valid under a checkpoint of this edition. */
+  static boolean isEntrySigned(ByteString key, byte[] message, ByteString signature, int edition) {
+    return isSigned(key, message, signature)
+        || edition >= COFACTORED_SINCE
+            && isWellFormed(key, signature)
+            && CofactoredEquation.holds(key, message, signature);
+  }
+
+  private static boolean isWellFormed(ByteString key, ByteString signature) {
     return key.size() == 32
         && signature.size() == 64
         && !hasSmallOrder(key)
-        && !hasSmallOrder(signature.substring(0, 32))
-        && Ed25519.verify(signature.toByteArray(), 0, key.toByteArray(), 0, message, 0, message.length);
+        && !hasSmallOrder(signature.substring(0, 32));
   }
 
   private static boolean hasSmallOrder(ByteString point) {

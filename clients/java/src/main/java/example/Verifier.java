@@ -86,8 +86,9 @@ public final class Verifier {
     facts.epoch = members.getEpoch();
     facts.recordedByMs = certifiedBy(receipt.getCheckpoint(), members);
     facts.entryId = Crypto.blake3(receipt.getEnvelope());
-    facts.envelope = signedEnvelope(receipt, facts.entryId, file.getBody());
-    requireInLog(receipt, decode(Header.parser(), receipt.getCheckpoint().getHeader()));
+    Header header = decode(Header.parser(), receipt.getCheckpoint().getHeader());
+    facts.envelope = signedEnvelope(receipt, facts.entryId, file.getBody(), header.getRulesVersion());
+    requireInLog(receipt, header);
     return facts;
   }
 
@@ -221,7 +222,8 @@ public final class Verifier {
   }
 
   /** 4: Who signed the entry? */
-  private Envelope signedEnvelope(Receipt receipt, ByteString entryId, ByteString body) throws NotVerified {
+  private Envelope signedEnvelope(Receipt receipt, ByteString entryId, ByteString body, int edition)
+      throws NotVerified {
     Envelope envelope = decode(Envelope.parser(), receipt.getEnvelope());
     require(envelope.getChainId().equals(chainId), "the entry is of another ledger");
     require(
@@ -249,7 +251,7 @@ public final class Verifier {
         require(one.getPurpose() == SignaturePurpose.SIGNATURE_PURPOSE_APPROVAL, "a signature has no purpose");
       }
       byte[] message = Crypto.entryMessage(chainId, one.getPurposeValue(), entryId);
-      require(Crypto.isSigned(one.getPublicKey(), message, one.getSignature()), "a signature is invalid");
+      require(Crypto.isEntrySigned(one.getPublicKey(), message, one.getSignature(), edition), "a signature is invalid");
     }
     require(authors.equals(List.of(envelope.getAuthor())), "the author has not signed");
     require(
