@@ -103,7 +103,7 @@ class MalformedTest(unittest.TestCase):
             signature = Message(public_key=AUTHOR, purpose=1, signature=sign(2, message))
             entry = Message(envelope=raw, signatures=[signature], body=body, values=[])
             state = changed(published.state, entry_id=blake3(raw), commitment=blake3(body))
-            header = Message(chain_id=CHAIN_ID, tree_size=100)
+            header = Message(rules_version=8, chain_id=CHAIN_ID, tree_size=100)
             version = changed(published, state=state, entry=entry)
             return cairn_kv.check_version(version, Message(), header, envelope["subject"], lambda *_: None)
 
