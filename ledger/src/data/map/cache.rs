@@ -25,9 +25,8 @@ use crate::hash::Hash;
 
 /// The first bits of a key choose the part. Each has its own lock and an equal share of the size.
 const SHARD_BITS: u32 = 6;
-/// What a change of an order needs until its block is stored.
-const NEEDED_BYTES: usize = 700;
-/// What is lent for it if possible, because the allocator can return only a part of what the cache frees.
+/// What is lent for each change until its block is stored. An order needs about 700 bytes, but the allocator can
+/// return only a part of what the cache frees.
 pub(super) const CHANGE_BYTES: usize = 1_100;
 /// So many changes need no memory of the cache: programs have that much in reserve.
 pub(super) const FEW_CHANGES: usize = 1 << 17;
@@ -81,13 +80,11 @@ impl MapCache {
     pub(crate) fn make_room<'k>(&self, keys: impl ExactSizeIterator<Item = &'k Hash>) {
         let mut updated = locked(&self.updated);
         *updated = None;
-        let changes = keys.len().saturating_sub(FEW_CHANGES);
-        let of_shard = |bytes: usize| changes.saturating_mul(bytes) >> SHARD_BITS;
-        // Values are about half of a full cache. Without the other half, the update would read and hash the whole map.
-        let limit = if of_shard(NEEDED_BYTES) <= self.share / 2 {
-            self.share - of_shard(CHANGE_BYTES).min(self.share / 5 * 2)
-        } else {
-            0
+        let lent = keys.len().saturating_sub(FEW_CHANGES);
+        let lent = lent.saturating_mul(CHANGE_BYTES) >> SHARD_BITS;
+        let limit = match lent <= self.share / 2 {
+            true => self.share - lent,
+            false => 0,
         };
         if !self.set_limit(limit) || limit == self.share {
             return;
