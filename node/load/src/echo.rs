@@ -44,6 +44,8 @@ impl Echo {
         let address = incoming.local_addr()?;
         let mut server = Server::builder();
         if let Some(identity) = identity {
+            // tonic uses the provider of the process. An earlier echo may have installed it.
+            let _ = crate::tls::provider().install_default();
             let tls = ServerTlsConfig::new().identity(identity);
             server = server.tls_config(tls).map_err(io::Error::other)?;
         }

@@ -7,9 +7,11 @@ use tokio_rustls::rustls::client::Resumption;
 use tokio_rustls::rustls::client::danger::{
     HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier,
 };
-use tokio_rustls::rustls::crypto::ring;
+use tokio_rustls::rustls::crypto::{CryptoProvider, ring};
 use tokio_rustls::rustls::pki_types::{CertificateDer, ServerName, UnixTime};
-use tokio_rustls::rustls::{ClientConfig, DigitallySignedStruct, Error, SignatureScheme};
+use tokio_rustls::rustls::{
+    ClientConfig, DigitallySignedStruct, Error, NamedGroup, SignatureScheme,
+};
 
 /// Starts a new TLS session for each connection, like clients that connect for the first time.
 /// Certificates are not checked: no secrets are sent, and checking would cost more than the node's
@@ -24,9 +26,18 @@ pub fn resuming_tls() -> Result<TlsConnector, Error> {
     connector(Resumption::default())
 }
 
-fn connector(resumption: Resumption) -> Result<TlsConnector, Error> {
+/// Prefers X25519, as browsers and phones do. By itself, rustls prefers P-384, which is much slower.
+pub(crate) fn provider() -> CryptoProvider {
     #[allow(deprecated, reason = "see docs/internals/decisions.md, TLS uses ring")]
-    let mut config = ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
+    let mut provider = ring::default_provider();
+    provider
+        .kx_groups
+        .sort_by_key(|group| group.name() != NamedGroup::X25519);
+    provider
+}
+
+fn connector(resumption: Resumption) -> Result<TlsConnector, Error> {
+    let mut config = ClientConfig::builder_with_provider(Arc::new(provider()))
         .with_safe_default_protocol_versions()?
         .dangerous()
         .with_custom_certificate_verifier(Arc::new(NoCertVerifier))

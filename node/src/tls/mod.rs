@@ -71,7 +71,12 @@ impl TlsFiles {
 
 fn provider() -> CryptoProvider {
     #[allow(deprecated, reason = "see docs/internals/decisions.md, TLS uses ring")]
-    ring::default_provider()
+    CryptoProvider {
+        // With P-384 in the list, rustls chooses it for every client that knows it. That key
+        // exchange costs more than everything else in a handshake.
+        kx_groups: vec![ring::kx_group::X25519, ring::kx_group::SECP256R1],
+        ..ring::default_provider()
+    }
 }
 
 /// The certificate that clients get now.
@@ -316,7 +321,7 @@ impl Tls {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    mod resumption;
+    mod handshakes;
 
     use std::fs;
 

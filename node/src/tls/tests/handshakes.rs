@@ -1,4 +1,4 @@
-//! Who may resume a TLS session.
+//! The key exchange of a handshake, and who may resume a session.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -7,8 +7,10 @@ use std::sync::Arc;
 
 use rcgen::CertifiedKey;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+use tokio_rustls::rustls::crypto::CryptoProvider;
+use tokio_rustls::rustls::crypto::ring::kx_group::{SECP256R1, SECP384R1, X25519};
 use tokio_rustls::rustls::pki_types::PrivateKeyDer;
-use tokio_rustls::rustls::{ClientConfig, HandshakeKind, RootCertStore};
+use tokio_rustls::rustls::{ClientConfig, HandshakeKind, NamedGroup, RootCertStore};
 use tokio_rustls::{TlsAcceptor, TlsConnector};
 
 use crate::config::TlsFiles;
@@ -86,4 +88,34 @@ async fn a_removed_auditor_cannot_return_with_an_old_session() {
     assert_eq!(connect(&court, &server).await, Some(HandshakeKind::Full));
     auditors.reload(&BTreeMap::new()).unwrap();
     assert_eq!(connect(&court, &server).await, None);
+}
+
+#[tokio::test]
+async fn a_client_that_also_knows_p384_gets_a_cheap_key_exchange() {
+    let folder = tempfile::tempdir().unwrap();
+    let (node, files) = certificate(folder.path(), "node");
+    let server = Tls::load(files).unwrap().acceptor;
+    let mut roots = RootCertStore::empty();
+    roots.add(node.cert.der().clone()).unwrap();
+    for (kx_groups, expected) in [
+        (vec![X25519, SECP256R1, SECP384R1], NamedGroup::X25519),
+        (vec![SECP384R1, X25519, SECP256R1], NamedGroup::X25519),
+        (vec![SECP384R1, SECP256R1], NamedGroup::secp256r1),
+    ] {
+        let offered = CryptoProvider {
+            kx_groups,
+            ..provider()
+        };
+        let config = ClientConfig::builder_with_provider(Arc::new(offered))
+            .with_safe_default_protocol_versions()
+            .unwrap()
+            .with_root_certificates(roots.clone())
+            .with_no_client_auth();
+        let client = TlsConnector::from(Arc::new(config));
+        let (near, far) = tokio::io::duplex(1 << 16);
+        let calling = client.connect("localhost".try_into().unwrap(), near);
+        let (served, _called) = tokio::join!(server.accept(far), calling);
+        let group = served.unwrap().get_ref().1.negotiated_key_exchange_group();
+        assert_eq!(group.unwrap().name(), expected);
+    }
 }
