@@ -252,8 +252,16 @@ pub fn latest_values(
     let mut versions = page.versions.iter();
     // Many versions share a transaction, whose signatures are most of the work.
     let mut entries = BTreeMap::new();
-    let latest = |(subject, proof)| {
-        let Some(mut state) = latest_or_next(checkpoint, subject, proof, size)? else {
+    let proofs = Vec::from_iter(name_hashes.iter().map(latest_key).zip(&answer.proofs));
+    let verified = map::verify_all(checkpoint.map_root(), &proofs);
+    let latest = |((subject, proof), verified)| {
+        let state: Result<Option<v1::KvState>, _> = match decode_proven(verified) {
+            Err(error) => next_state(checkpoint, subject, proof, size)?
+                .map(Some)
+                .ok_or(error),
+            latest => latest,
+        };
+        let Some(mut state) = state? else {
             return Ok(None);
         };
         if state.leaf_index >= size && state.previous.is_empty() {
@@ -276,27 +284,24 @@ pub fn latest_values(
         };
         version(checkpoint, subject, page, given, entry, state).map(Some)
     };
-    name_hashes.iter().zip(&answer.proofs).map(latest).collect()
+    let names = name_hashes.iter().zip(&answer.proofs);
+    names.zip(verified).map(latest).collect()
 }
 
-/// The proven latest state of a name, or an earlier state that is not in the first `tree_size` leaves.
-fn latest_or_next(
+/// The earlier state of a name that `proof` proves. Only a state that is not in the first `tree_size` leaves counts.
+fn next_state(
     checkpoint: &CertifiedCheckpoint,
     subject: &Hash,
     proof: &v1::MapProof,
     tree_size: u64,
 ) -> Result<Option<v1::KvState>, VerifyError> {
-    proven(checkpoint, &latest_key(subject), Some(proof)).or_else(
-        |error| match v1::KvState::decode(&proof.value[..]) {
-            Ok(claimed) if claimed.version > 0 && claimed.leaf_index >= tree_size => {
-                let key = map_key(NAMESPACE, &earlier_key(subject, claimed.version));
-                proven(checkpoint, &key, Some(proof))?
-                    .map(Some)
-                    .ok_or(error)
-            }
-            _ => Err(error),
-        },
-    )
+    match v1::KvState::decode(&proof.value[..]) {
+        Ok(claimed) if claimed.version > 0 && claimed.leaf_index >= tree_size => {
+            let key = map_key(NAMESPACE, &earlier_key(subject, claimed.version));
+            proven(checkpoint, &key, Some(proof))
+        }
+        _ => Ok(None),
+    }
 }
 
 fn certify(chain: &Chain, page: &v1::KvPage) -> Result<CertifiedCheckpoint, VerifyError> {
@@ -480,7 +485,13 @@ fn proven<M: Message + Default + Described>(
     proof: Option<&v1::MapProof>,
 ) -> Result<Option<M>, VerifyError> {
     let proof = proof.ok_or(VerifyError::Missing("map proof"))?;
-    let value = map::verify(checkpoint.map_root(), key, proof).map_err(VerifyError::Map)?;
+    decode_proven(map::verify(checkpoint.map_root(), key, proof))
+}
+
+fn decode_proven<M: Message + Default + Described>(
+    verified: Result<Option<Bytes>, map::ProofError>,
+) -> Result<Option<M>, VerifyError> {
+    let value = verified.map_err(VerifyError::Map)?;
     let value = value.map(|value| canonical::decode(&value)).transpose();
     value.map_err(|_| VerifyError::Missing("readable value of the map"))
 }

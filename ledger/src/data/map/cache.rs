@@ -14,10 +14,12 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use super::HAS_CACHE;
 use super::bucket::{Bucket, MAX_VALUE};
-use super::leaf::{Leaf, Value, leaves_of, make_lean, prefix_of, root_of_leaves};
+use super::leaf::{Leaf, Value, leaves_of, make_lean, prefix_of};
 use super::page::{Branch, Place};
 use super::patterns::Patterns;
+use super::plan::AtOnce;
 use super::progress::Progress;
+use super::quarters::BucketHashes;
 use super::read_ahead::ReadAhead;
 use super::shard::{self, Page, Shard};
 use crate::data::state::{StateError, StateRead};
@@ -25,8 +27,9 @@ use crate::hash::Hash;
 
 /// The first bits of a key choose the part. Each has its own lock and an equal share of the size.
 const SHARD_BITS: u32 = 6;
-/// What is lent for each change until its block is stored. An order needs about 700 bytes, but the allocator can
-/// return only a part of what the cache frees.
+/// What a change of an order needs until its block is stored.
+pub(super) const NEEDED_BYTES: usize = 700;
+/// What is lent for a change if possible, because the allocator can return only a part of what the cache frees.
 pub(super) const CHANGE_BYTES: usize = 1_100;
 /// So many changes need no memory of the cache: programs have that much in reserve.
 pub(super) const FEW_CHANGES: usize = 1 << 17;
@@ -75,16 +78,17 @@ impl MapCache {
         self.progress.restart();
     }
 
-    /// Lends memory for changes of these keys, until the next call or [`Self::reclaim`]. It is that of other keys'
-    /// values. If the changes need more than half of the cache, they get the memory of all buckets.
+    /// Lends memory for changes of these keys, until the next call or [`Self::reclaim`]. Up to half of the cache comes
+    /// from what the changes do not read. If they need more, they get the memory of all buckets.
     pub(crate) fn make_room<'k>(&self, keys: impl ExactSizeIterator<Item = &'k Hash>) {
         let mut updated = locked(&self.updated);
         *updated = None;
-        let lent = keys.len().saturating_sub(FEW_CHANGES);
-        let lent = lent.saturating_mul(CHANGE_BYTES) >> SHARD_BITS;
-        let limit = match lent <= self.share / 2 {
-            true => self.share - lent,
-            false => 0,
+        let changes = keys.len().saturating_sub(FEW_CHANGES);
+        let of_shard = |bytes: usize| changes.saturating_mul(bytes) >> SHARD_BITS;
+        let limit = if of_shard(NEEDED_BYTES) <= self.share / 2 {
+            self.share - of_shard(CHANGE_BYTES).min(self.share / 2)
+        } else {
+            0
         };
         if !self.set_limit(limit) || limit == self.share {
             return;
@@ -92,7 +96,7 @@ impl MapCache {
         if limit == 0 {
             return self.shards().for_each(|mut shard| shard.drop_buckets());
         }
-        let mut needed = Vec::from_iter(keys.map(prefix_of));
+        let mut needed = Vec::from_iter(keys.map(|key| prefix_of(&key.0)));
         needed.sort_unstable();
         self.shards()
             .for_each(|mut shard| shard.lend(limit, &needed));
@@ -163,7 +167,10 @@ impl MapCache {
             None => {
                 let pairs = siblings.bucket(state, place)?;
                 let leaves = leaves_of(&pairs);
-                Page::Bucket(self.bucket(place, &root_of_leaves(&leaves, place.depth), leaves))
+                let hashes = BucketHashes::from_leaves(&mut AtOnce, &leaves, place.depth);
+                let mut bucket = self.bucket(place, leaves);
+                bucket.set_hashes(&hashes);
+                Page::Bucket(bucket)
             }
         };
         place.expect(hash, &page.hash())?;
@@ -173,12 +180,16 @@ impl MapCache {
         Ok(page)
     }
 
-    /// The bucket of these sorted leaves, whose subtree has this hash.
-    pub(super) fn bucket(&self, place: &Place, hash: &Hash, mut leaves: Vec<Leaf<'_>>) -> Bucket {
-        if self.keeps_buckets() && place.number().is_some() && !self.is_roomy.load(Relaxed) {
+    /// The bucket of these sorted leaves, without its hashes.
+    pub(super) fn bucket(&self, place: &Place, mut leaves: Vec<Leaf<'_>>) -> Bucket {
+        if self.wants_lean_leaves(place) {
             make_lean(&mut leaves);
         }
-        Bucket::encode(hash, &leaves, &self.patterns)
+        Bucket::encode(&leaves, &self.patterns)
+    }
+
+    pub(super) fn wants_lean_leaves(&self, place: &Place) -> bool {
+        self.keeps_buckets() && place.number().is_some() && !self.is_roomy.load(Relaxed)
     }
 
     /// Replaces the page at `place`.

@@ -102,8 +102,8 @@ impl<'v> Leaf<'v> {
 }
 
 /// The bytes of a key that a lean leaf has, as a number.
-pub(super) fn prefix_of(key: &Hash) -> u64 {
-    let bytes = key.0[..PREFIX].iter();
+pub(super) fn prefix_of(key: &[u8]) -> u64 {
+    let bytes = key[..PREFIX].iter();
     bytes.fold(0, |number, byte| number << 8 | u64::from(*byte))
 }
 

@@ -280,15 +280,20 @@ impl Branch {
 
     /// This branch with the hashes that `plan` has computed.
     pub(super) fn with(&self, changed: &ChangedHashes, plan: &Plan) -> Branch {
-        let hash =
-            |at: usize| changed.0[at].map_or_else(|| self.at(at), |planned| *plan.hash(planned));
+        let mut before = self.stored[BRANCH_HEAD..].as_chunks().0.iter();
         let mut bytes = [0; BRANCH_HEAD + Hash::LEN * (2 * WIDTH - 2)];
-        let (mut bitmap, mut len) = (0u32, BRANCH_HEAD);
+        let mut bitmap = 0_u32;
+        let mut len = BRANCH_HEAD;
         for at in 2..2 * WIDTH {
-            let hash = hash(at);
-            if hash != Hash::ZERO {
-                bitmap |= 0x8000_0000 >> at;
-                bytes[len..len + Hash::LEN].copy_from_slice(hash.as_bytes());
+            let bit = 0x8000_0000 >> at;
+            let old = (self.bitmap & bit != 0).then(|| before.next()).flatten();
+            let hash = match changed.0[at] {
+                Some(planned) => Some(&plan.hash(planned).0).filter(|hash| **hash != Hash::ZERO.0),
+                None => old,
+            };
+            if let Some(hash) = hash {
+                bitmap |= bit;
+                bytes[len..len + Hash::LEN].copy_from_slice(hash);
                 len += Hash::LEN;
             }
         }
@@ -297,7 +302,7 @@ impl Branch {
         let mut stored = Bytes::from_owner(bytes);
         stored.truncate(len);
         Branch {
-            root: hash(1),
+            root: changed.0[1].map_or(self.root, |planned| *plan.hash(planned)),
             bitmap,
             stored,
         }

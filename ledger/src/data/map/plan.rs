@@ -18,6 +18,17 @@ pub(super) trait NodeHasher {
 
     /// The node above two subtrees that together have at least two leaves.
     fn node(&mut self, left: Self::Hash, right: Self::Hash) -> Self::Hash;
+
+    /// The hash, if it is empty or a leaf. For a node, it is the hash of some node.
+    fn peek<'a>(&'a self, hash: &'a Self::Hash) -> &'a Hash;
+
+    /// Like [`super::join`].
+    fn join(&mut self, left: Self::Hash, right: Self::Hash) -> Self::Hash {
+        match moved_up(self.peek(&left), self.peek(&right)) {
+            Some(&hash) => self.known(hash),
+            None => self.node(left, right),
+        }
+    }
 }
 
 /// Hashes each node by itself, which is faster for the few nodes of a proof.
@@ -32,6 +43,10 @@ impl NodeHasher for AtOnce {
 
     fn node(&mut self, left: Hash, right: Hash) -> Hash {
         node_hash(&left, &right)
+    }
+
+    fn peek<'a>(&'a self, hash: &'a Hash) -> &'a Hash {
+        hash
     }
 }
 
@@ -74,17 +89,13 @@ impl NodeHasher for Plan {
             height: below + 1,
         }
     }
+
+    fn peek<'a>(&'a self, planned: &'a Planned) -> &'a Hash {
+        self.hash(*planned)
+    }
 }
 
 impl Plan {
-    /// Like [`super::join`].
-    pub(super) fn join(&mut self, left: Planned, right: Planned) -> Planned {
-        match moved_up(self.hash(left), self.hash(right)) {
-            Some(hash) => self.known(*hash),
-            None => self.node(left, right),
-        }
-    }
-
     /// Hashes all nodes.
     pub(super) fn compute(&mut self) {
         for nodes in &mut self.nodes {

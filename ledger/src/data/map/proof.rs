@@ -11,11 +11,13 @@ use cairn_proto::v1;
 
 use super::bucket::Bucket;
 use super::cache::MapCache;
-use super::leaf::{Leaf, root_of_leaves, split_at_bit};
+use super::leaf::{Leaf, PREFIX, root_of_leaves, split_at_bit};
 use super::page::{Branch, Place, SPAN, WIDTH};
+use super::plan::{AtOnce, NodeHasher, Plan};
+use super::quarters::{self, quarter_of};
 use super::read_ahead::ReadAhead;
 use super::shard::Page;
-use super::{KEY_BITS, bit, is_leaf, leaf_hash, node_hash, shared_bits, value_hash};
+use super::{KEY_BITS, bit, is_leaf, join, leaf_hash, shared_bits, value_hash};
 use crate::data::state::{StateError, StateRead};
 use crate::hash::Hash;
 
@@ -184,7 +186,22 @@ impl Path {
 
     /// Follows the path through a bucket.
     fn find_leaf<'b>(&mut self, bucket: &'b Bucket, key: &Hash) -> Option<Leaf<'b>> {
-        let leaves: Vec<Leaf<'_>> = bucket.leaves().collect();
+        let depth = self.depth + quarters::LEVELS;
+        let own = bucket.positions(key, depth.min(8 * PREFIX));
+        // With fewer leaves in the key's quarter, the path can end above it.
+        let leaves = match bucket
+            .quarters()
+            .filter(|_| own.len() > 1 && depth <= 8 * PREFIX)
+        {
+            Some(quarters) => {
+                let at = quarter_of(key, self.depth);
+                let other_half = (at & 2) ^ 2;
+                self.step(&join(&quarters[other_half], &quarters[other_half + 1]));
+                self.step(&quarters[at ^ 1]);
+                Vec::from_iter(bucket.leaves_at(own))
+            }
+            None => Vec::from_iter(bucket.leaves()),
+        };
         let mut below = &leaves[..];
         while below.len() > 1 {
             let (left, right) = split_at_bit(below, self.depth);
@@ -230,13 +247,41 @@ impl Path {
 /// Verifies `proof` for `key` under `root`, and returns the value, or `None` if the key is absent.
 pub fn verify(root: &Hash, key: &Hash, proof: &v1::MapProof) -> Result<Option<Bytes>, ProofError> {
     let (computed, value) = implied_root(key, proof)?;
-    if computed != *root {
+    expect_root(root, &computed).map(|()| value)
+}
+
+/// Like [`verify`] for each key and its proof, but hashes the paths together.
+pub(crate) fn verify_all(
+    root: &Hash,
+    proofs: &[(Hash, &v1::MapProof)],
+) -> Vec<Result<Option<Bytes>, ProofError>> {
+    /// The plan of so many paths fits into the processor's cache.
+    const AT_ONCE: usize = 64;
+    let mut plan = Plan::default();
+    let mut results = Vec::with_capacity(proofs.len());
+    for proofs in proofs.chunks(AT_ONCE) {
+        let paths = proofs
+            .iter()
+            .map(|(key, proof)| hash_path(&mut plan, key, proof));
+        let paths = Vec::from_iter(paths);
+        plan.compute();
+        results.extend(paths.into_iter().map(|path| {
+            let (computed, value) = path?;
+            expect_root(root, plan.hash(computed)).map(|()| value)
+        }));
+        plan.clear();
+    }
+    results
+}
+
+fn expect_root(expected: &Hash, computed: &Hash) -> Result<(), ProofError> {
+    if computed != expected {
         return Err(ProofError::WrongRoot {
-            computed,
-            expected: *root,
+            computed: *computed,
+            expected: *expected,
         });
     }
-    Ok(value)
+    Ok(())
 }
 
 /// Computes the root and the value that `proof` implies for `key`. The result is only valid if that
@@ -245,9 +290,19 @@ pub(crate) fn implied_root(
     key: &Hash,
     proof: &v1::MapProof,
 ) -> Result<(Hash, Option<Bytes>), ProofError> {
-    let (mut hash, value) = terminal(key, proof)?;
+    hash_path(&mut AtOnce, key, proof)
+}
+
+/// Like [`implied_root`], with any hasher.
+fn hash_path<H: NodeHasher>(
+    hasher: &mut H,
+    key: &Hash,
+    proof: &v1::MapProof,
+) -> Result<(H::Hash, Option<Bytes>), ProofError> {
+    let (end, value) = terminal(key, proof)?;
     check_bitmap(proof)?;
     let depth = proof.depth as usize;
+    let mut hash = hasher.known(end);
     let mut siblings = proof.siblings.iter().enumerate().rev();
     for level in (0..depth).rev() {
         let sibling = match is_held(proof, level).then(|| siblings.next()).flatten() {
@@ -256,14 +311,15 @@ pub(crate) fn implied_root(
                 .filter(|hash| *hash != Hash::ZERO)
                 .ok_or(ProofError::Sibling { at })?,
         };
-        let lone = sibling == Hash::ZERO || (hash == Hash::ZERO && is_leaf(&sibling));
+        let lone = sibling == Hash::ZERO || (end == Hash::ZERO && is_leaf(&sibling));
         if lone && level + 1 == depth {
             return Err(ProofError::NotCompact { depth: proof.depth });
         }
+        let sibling = hasher.known(sibling);
         hash = if bit(key, level) {
-            node_hash(&sibling, &hash)
+            hasher.node(sibling, hash)
         } else {
-            node_hash(&hash, &sibling)
+            hasher.node(hash, sibling)
         };
     }
     Ok((hash, value))

@@ -187,7 +187,7 @@ impl Shard {
         self.others.insert((place, page.hash()), page.clone());
     }
 
-    /// Drops values to get below `limit`, but not those of the keys with the sorted prefixes `needed`.
+    /// Gets below `limit`, but keeps the buckets and values of the existing keys with the sorted prefixes `needed`.
     pub(super) fn lend(&mut self, limit: usize, needed: &[u64]) {
         // Freed at the end. The allocator would otherwise reuse some of their pieces at once, and return no page.
         let (mut from, mut replaced) = (0, Vec::new());
@@ -195,7 +195,7 @@ impl Shard {
             && let Some(&place) = self.places.range(from..).next()
         {
             self.change(place, |entry| {
-                let smaller = entry.buckets.without(Details::Values, needed);
+                let smaller = entry.buckets.shrunk(|bucket| bucket.needed_for(needed));
                 replaced.push(mem::replace(&mut entry.buckets, smaller));
             });
             from = place + 1;
@@ -268,7 +268,7 @@ impl Shard {
             return false;
         };
         self.change(place, |entry| {
-            entry.buckets = entry.buckets.without(details, &[])
+            entry.buckets = entry.buckets.shrunk(|bucket| bucket.without(details));
         });
         self.next_smaller[details as usize] = place + 1;
         true

@@ -114,13 +114,11 @@ impl Siblings {
         self.sizes[slot] = bucket.map(Bucket::sizes).unwrap_or_default();
     }
 
-    /// Like [`Bucket::without`] for each.
-    pub(super) fn without(&self, details: Details, needed: &[u64]) -> Siblings {
+    /// The buckets that `shrink` returns for these.
+    pub(super) fn shrunk(&self, shrink: impl Fn(&Bucket) -> Option<Bucket>) -> Siblings {
         let mut smaller = Siblings::default();
         for slot in 0..WIDTH {
-            let bucket = self
-                .get(slot)
-                .and_then(|bucket| bucket.without(details, needed));
+            let bucket = self.get(slot).and_then(|bucket| shrink(&bucket));
             smaller.set(slot, bucket.as_ref());
         }
         smaller

@@ -8,11 +8,12 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 
-use super::bucket::Bucket;
+use super::bucket::{Bucket, Edit};
 use super::cache::MapCache;
-use super::leaf::{Leaf, hash_leaves, leaves_of};
+use super::leaf::{Leaf, PREFIX, hash_leaves, leaves_of};
 use super::page::{Branch, ChangedHashes, MAX_LEAVES, Place, SPAN, WIDTH};
 use super::plan::{NodeHasher as _, Plan, Planned};
+use super::quarters::{self, BucketHashes, by_quarter, quarter_of};
 use super::read_ahead::ReadAhead;
 use super::shard::Page;
 use super::value_key;
@@ -75,7 +76,7 @@ struct Pages<'w> {
 
 #[expect(clippy::large_enum_variant, reason = "few pages wait at a time")]
 enum UnhashedPage {
-    Bucket(Bucket, Planned),
+    Bucket(Bucket, BucketHashes<Planned>),
     /// The branch before the update, and what changes in it.
     Branch(Branch, ChangedHashes),
 }
@@ -93,7 +94,7 @@ impl Pages<'_> {
             return self.build(place, changes.into());
         }
         match self.cache.page(self.state, place, hash, siblings)? {
-            Page::Bucket(bucket) => self.build(place, self.merge(&bucket, changes)?.into()),
+            Page::Bucket(bucket) => self.change_bucket(place, &bucket, changes),
             Page::Branch(branch) => self.change_branch(place, branch, changes),
         }
     }
@@ -103,11 +104,53 @@ impl Pages<'_> {
         if leaves.len() > MAX_LEAVES {
             return self.change_branch(place, Branch::empty(), &leaves);
         }
-        let hash = hash_leaves(&mut self.plan, &leaves, place.depth);
-        let bucket = self.cache.bucket(place, &Hash::ZERO, leaves.into_owned());
+        let hashes = BucketHashes::from_leaves(&mut self.plan, &leaves, place.depth);
+        let bucket = self.cache.bucket(place, leaves.into_owned());
+        Ok(self.add_bucket(place, bucket, hashes))
+    }
+
+    fn change_bucket(
+        &mut self,
+        place: &Place,
+        bucket: &Bucket,
+        changes: &[Leaf<'_>],
+    ) -> Result<Planned, StateError> {
+        let is_lean = self.cache.wants_lean_leaves(place);
+        let edits = self.edits(bucket, changes, is_lean)?;
+        let loses_keys = is_lean && bucket.sizes().keys > 0;
+        if loses_keys || bucket.len_after(&edits) > MAX_LEAVES {
+            return self.build(place, bucket.leaves_after(&edits).into());
+        }
+        let edited = bucket.edited(&edits, &self.cache.patterns);
+        let depth = place.depth + quarters::LEVELS;
+        let hashes = match bucket.quarters().filter(|_| depth <= 8 * PREFIX) {
+            Some(before) => {
+                let mut quarters = before.map(|hash| self.plan.known(hash));
+                for group in by_quarter(changes, place.depth) {
+                    let key = &group[0].key;
+                    let leaves = Vec::from_iter(edited.leaves_at(edited.positions(key, depth)));
+                    quarters[quarter_of(key, place.depth)] =
+                        hash_leaves(&mut self.plan, &leaves, depth);
+                }
+                BucketHashes::from_quarters(&mut self.plan, quarters)
+            }
+            None => {
+                let leaves = Vec::from_iter(edited.leaves());
+                BucketHashes::from_leaves(&mut self.plan, &leaves, place.depth)
+            }
+        };
+        Ok(self.add_bucket(place, edited, hashes))
+    }
+
+    fn add_bucket(
+        &mut self,
+        place: &Place,
+        bucket: Bucket,
+        hashes: BucketHashes<Planned>,
+    ) -> Planned {
         self.unhashed
-            .push((*place, UnhashedPage::Bucket(bucket, hash)));
-        Ok(hash)
+            .push((*place, UnhashedPage::Bucket(bucket, hashes)));
+        hashes.root
     }
 
     fn change_branch(
@@ -143,8 +186,8 @@ impl Pages<'_> {
         self.plan.compute();
         for (place, page) in self.unhashed.drain(..) {
             let page = match page {
-                UnhashedPage::Bucket(mut bucket, hash) => {
-                    bucket.set_hash(self.plan.hash(hash));
+                UnhashedPage::Bucket(mut bucket, hashes) => {
+                    bucket.set_hashes(&hashes.map(|planned| *self.plan.hash(planned)));
                     Page::Bucket(bucket)
                 }
                 UnhashedPage::Branch(before, changed) => {
@@ -164,33 +207,41 @@ impl Pages<'_> {
         root
     }
 
-    /// Merges a bucket's leaves with sorted changes. If a key is in both, the change counts.
-    fn merge<'v>(
+    /// The edits that sorted changes make in a bucket. With `is_lean`, their leaves are lean where that is possible.
+    fn edits<'v>(
         &self,
         bucket: &'v Bucket,
         changes: &[Leaf<'v>],
-    ) -> Result<Vec<Leaf<'v>>, StateError> {
-        let mut merged = Vec::with_capacity(bucket.leaves().len() + changes.len());
-        let mut changes = changes.iter().peekable();
-        for mut leaf in bucket.leaves() {
-            while let Some(change) = changes.peek() {
-                // Only the whole key says whether the change replaces this leaf.
-                if leaf.is_lean && leaf.matches(&change.key) {
-                    (leaf.key, _) = match leaf.cached(&self.cache.patterns, &change.key) {
+        is_lean: bool,
+    ) -> Result<Vec<Edit<'v>>, StateError> {
+        let mut edits = Vec::with_capacity(changes.len());
+        for group in changes.chunk_by(|a, b| a.key.0[..PREFIX] == b.key.0[..PREFIX]) {
+            // All leaves with this prefix are written anew, because only the whole key says which are replaced.
+            let key = &group[0].key;
+            let replaced = bucket.positions(key, 8 * PREFIX);
+            let edit = |leaf| Edit {
+                replaced: replaced.clone(),
+                leaf,
+            };
+            let first = edits.len();
+            edits.extend(group.iter().copied().map(edit));
+            for mut leaf in bucket.leaves_at(replaced.clone()) {
+                if leaf.is_lean {
+                    (leaf.key, _) = match leaf.cached(&self.cache.patterns, key) {
                         Some(cached) => cached,
-                        None => leaf.read(self.state, &change.key)?,
+                        None => leaf.read(self.state, key)?,
                     };
                     leaf.is_lean = false;
                 }
-                match changes.next_if(|change| change.key < leaf.key) {
-                    Some(earlier) => merged.push(*earlier),
-                    None => break,
+                if group.iter().all(|change| change.key != leaf.key) {
+                    edits.push(edit(leaf));
                 }
             }
-            let replaced = changes.next_if(|change| change.key == leaf.key);
-            merged.push(*replaced.unwrap_or(&leaf));
+            match &mut edits[first..] {
+                [only] => only.leaf.is_lean = is_lean,
+                several => several.sort_unstable_by_key(|edit| edit.leaf.key),
+            }
         }
-        merged.extend(changes);
-        Ok(merged)
+        Ok(edits)
     }
 }

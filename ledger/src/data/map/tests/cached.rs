@@ -145,6 +145,31 @@ proptest! {
     }
 }
 
+proptest! {
+    #[test]
+    fn proofs_that_are_verified_together_get_the_verdicts_of_single_ones(
+        all in pairs(200),
+        asked in prop::collection::vec((keys(), any::<prop::sample::Index>(), 0..4), 0..150),
+    ) {
+        let (state, root) = grown(std::slice::from_ref(&all));
+        let present = Vec::from_iter(all.keys().copied());
+        let mut proofs = Vec::new();
+        for (absent, index, case) in asked {
+            let key = if case % 2 == 0 || present.is_empty() { absent } else { *index.get(&present) };
+            let mut proof = prove(&state, &root, &key).unwrap();
+            if case >= 2 && !proof.siblings.is_empty() {
+                let sibling = index.get_mut(&mut proof.siblings);
+                *sibling = flip_last_bit(sibling);
+                prop_assert!(verify(&root, &key, &proof).is_err());
+            }
+            proofs.push((key, proof));
+        }
+        let proofs = Vec::from_iter(proofs.iter().map(|(key, proof)| (*key, proof)));
+        let singly = Vec::from_iter(proofs.iter().map(|(key, proof)| verify(&root, key, proof)));
+        prop_assert_eq!(verify_all(&root, &proofs), singly);
+    }
+}
+
 /// A state that counts single reads and scans.
 struct Counted(MemoryState, Cell<usize>, Cell<usize>);
 
@@ -234,17 +259,23 @@ fn memory_that_a_large_update_has_borrowed_is_filled_again_once_it_is_stored() {
     const KEYS: u32 = 30_000;
     let (before, old_root) = grown(&[codes(0..KEYS, 1)]);
     let bytes = MapCache::bytes_needed(KEYS.into()) as usize / 4 * 5;
-    for (lent, left) in [(0, bytes), (bytes / 3, bytes / 4 * 3), (bytes, bytes / 5)] {
+    // The third update would like more than half of the cache, and can do with half.
+    for (lent, left) in [
+        (0, bytes),
+        (bytes / 3, bytes / 4 * 3),
+        (bytes / 4 * 3, bytes / 2),
+        (bytes, bytes / 5),
+    ] {
         let cache = MapCache::new(bytes);
         fill(&cache, &before, &old_root);
-        let changes = codes((0..KEYS).step_by(5), 2);
+        let changes = codes((0..KEYS).step_by(13), 2);
         let keys = Vec::from_iter(changes.keys().copied());
         let count = FEW_CHANGES + lent / CHANGE_BYTES;
         let borrow = || cache.make_room((0..count).map(|at| &keys[at % keys.len()]));
         borrow();
         let counted = Counted::of(before.clone());
         cache.get_many(&counted, &old_root, &keys).unwrap();
-        assert_eq!(counted.reads() == (0, 0), lent < bytes / 2, "{lent}");
+        assert_eq!(counted.reads() == (0, 0), lent < bytes, "{lent}");
         let (root, writes) = update(&before, &cache, &old_root, changes).unwrap();
         borrow();
         cache.note_update(root);
