@@ -47,6 +47,7 @@ impl PendingEntry {
             equation: cairn_ledger::crypto::ed25519::Equation::Strict,
             envelope,
             signed: Default::default(),
+            write_tree: Default::default(),
         };
         std::sync::Arc::new(PendingEntry {
             bytes,

@@ -17,6 +17,8 @@ use crate::hash::{self, Hash};
 pub const MAX_WRITES: usize = 1_000;
 /// The hash function of the tree.
 pub(crate) const TREE: TreeHash = TreeHash::Blake3;
+/// The writes of a *segment*. It is a power of two, so each segment is a subtree.
+pub(crate) const SEGMENT: usize = 16;
 /// The number of the field `values` in `SignedEntry`.
 pub(crate) const VALUES_FIELD: u32 = 4;
 /// The number of the field `writes` in `Transaction`.
@@ -88,9 +90,32 @@ pub(crate) fn leaf_hash(write: &v1::Write) -> Hash {
     )
 }
 
+/// The lower hashes of the tree of a transaction's writes. Admission computes them, and the rule stores them.
+#[derive(Debug, Clone, Default)]
+pub struct WriteTree {
+    pub(crate) leaves: Vec<Hash>,
+    /// The root of each segment.
+    pub(crate) segments: Vec<Hash>,
+}
+
+impl WriteTree {
+    pub(crate) fn new(writes: &[v1::Write]) -> WriteTree {
+        let leaves = Vec::from_iter(writes.iter().map(leaf_hash));
+        let segments = leaves.chunks(SEGMENT).map(|segment| TREE.root_of(segment));
+        WriteTree {
+            segments: segments.collect(),
+            leaves,
+        }
+    }
+
+    fn root(&self) -> Hash {
+        TREE.root_of(&self.segments)
+    }
+}
+
 /// The root of the tree of these writes.
 pub fn root(writes: &[v1::Write]) -> Hash {
-    TREE.root_of(&Vec::from_iter(writes.iter().map(leaf_hash)))
+    WriteTree::new(writes).root()
 }
 
 /// The visibility of the envelope. One restricted value restricts it, so that drafts and files stay private.
@@ -102,14 +127,15 @@ pub fn visibility(writes: &[v1::Write]) -> Visibility {
     }
 }
 
-/// Checks the writes and values of a complete entry, of any kind. `body` must be the envelope's.
+/// Checks the writes and values of a complete entry, of any kind. `body` must be the envelope's. Returns the tree of
+/// the writes, which is empty for other kinds.
 pub fn check(
     envelope: &v1::Envelope,
     body: &Bytes,
     values: &[Bytes],
-) -> Result<(), TransactionError> {
+) -> Result<WriteTree, TransactionError> {
     if envelope.kind() != EntryKind::Transaction {
-        return check_no_values(values);
+        return check_no_values(values).map(|()| WriteTree::default());
     }
     let v1::Transaction {
         root: stated_root,
@@ -124,13 +150,15 @@ pub fn check(
     if !writes.is_sorted_by(|a, b| a.name_hash < b.name_hash) {
         return Err(TransactionError::Order);
     }
-    if stated_root != root(&writes).0[..] || stated_root != envelope.subject {
+    let tree = WriteTree::new(&writes);
+    if stated_root != tree.root().0[..] || stated_root != envelope.subject {
         return Err(TransactionError::Root);
     }
     if envelope.visibility() != visibility(&writes) {
         return Err(TransactionError::Visibility);
     }
-    check_values(&writes, values, |_| false)
+    check_values(&writes, values, |_| false)?;
+    Ok(tree)
 }
 
 /// Checks the values of a recorded entry, of any kind, as a node has sent it. `body` must be the envelope's, or empty.

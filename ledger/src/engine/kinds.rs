@@ -78,8 +78,7 @@ pub(crate) fn apply(
     }
 }
 
-/// For an entry that is sent in bulk, whose rule a leader does not run: checks only the part that nodes
-/// apply at admission.
+/// For an entry whose whole rule nodes do not run at admission: checks only the part that they do apply there.
 pub(crate) fn check_later_rules(
     ctx: &mut Ctx<'_, '_>,
     entry: &AuthenticatedEntry<'_>,
@@ -164,7 +163,7 @@ mod tests {
         for row in all() {
             for reason in (0..1_000).filter_map(|number| RejectReason::try_from(number).ok()) {
                 if let Some(explain) = explainer(row.kind, reason) {
-                    assert!(row.bulk, "nodes explain other kinds with a dry run");
+                    assert!(!row.has_dry_run, "nodes explain other kinds with a dry run");
                     let state = MemoryState::default();
                     assert_eq!(explain(&state, b""), Ok(String::new()));
                     assert_eq!(explain(&state, b"\xff"), Ok(String::new()));

@@ -11,6 +11,7 @@ use prost::Message;
 use crate::chain::NEWEST_RULES;
 use crate::data::disclosure::{Disclosure, is_in_lottery_record};
 use crate::data::state::{StateError, StateRead};
+use crate::data::transaction::WriteTree;
 use crate::edition::{Feature, PUBLIC_LOTTERY_RECORDS};
 use crate::encoding::canonical::{self, CanonicalError};
 use crate::hash::Hash;
@@ -27,6 +28,8 @@ pub(crate) struct AuthenticatedEntry<'a> {
     pub body: &'a Bytes,
     /// The values of a transaction.
     pub values: &'a [Bytes],
+    /// The tree of a transaction's writes.
+    pub write_tree: &'a WriteTree,
     /// The author's id, 32 bytes.
     pub author: Bytes,
     /// The ids of the co-signers, each once.
@@ -46,8 +49,6 @@ pub struct Kind {
     /// Who is shown the body unless its author chooses otherwise. Restricted: the body can contain
     /// a health code, a blind, or something else that points to a person.
     pub visibility: Visibility,
-    /// Whether such entries are large, and sent by the thousand.
-    pub bulk: bool,
     /// Whether a node runs the whole rule before it queues an entry without approvals, to find out if one is missing.
     pub(crate) is_run_at_admission: bool,
     /// Whether a dry run applies the whole rule. For most bulk kinds, that would cost too much.
@@ -107,9 +108,9 @@ impl Kind {
         }
     }
 
+    /// For entries that are large, and sent by the thousand.
     pub(crate) const fn bulk(self) -> Kind {
         Kind {
-            bulk: true,
             has_dry_run: false,
             ..self.not_run_at_admission()
         }
@@ -171,7 +172,6 @@ macro_rules! kind {
             body: <cairn_proto::v1::$body as cairn_proto::schema::Described>::schema,
             about: $crate::runtime::rule::first_name(&[$(stringify!($about))?]),
             visibility: cairn_proto::v1::Visibility::$visibility,
-            bulk: false,
             is_run_at_admission: true,
             has_dry_run: true,
             erasable: false,

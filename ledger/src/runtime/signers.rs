@@ -74,6 +74,7 @@ pub(crate) fn authenticate<'a>(
         envelope: &entry.envelope,
         body: entry.body(),
         values: &entry.signed.values,
+        write_tree: &entry.write_tree,
         author,
         approvals,
     }))

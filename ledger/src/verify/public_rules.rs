@@ -111,6 +111,7 @@ pub fn check(
         equation: entry::equation_in(header.rules_version),
         envelope,
         signed,
+        write_tree: Default::default(),
     };
     let (mut overlay, empty) = (Overlay::new(state), EmptyCaches::new());
     let (now_ms, height) = (header.timestamp_ms, header.height);

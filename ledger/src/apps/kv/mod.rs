@@ -52,7 +52,11 @@ pub fn earlier_key(name_hash: &Hash, version: u64) -> Vec<u8> {
 
 /// The value of [`v1::KvState::previous`] in the state that follows this one.
 pub(crate) fn link(state: &v1::KvState) -> Hash {
-    STATE.hash(&canonical::encode(state))
+    link_of_encoded(&canonical::encode(state))
+}
+
+fn link_of_encoded(state: &[u8]) -> Hash {
+    STATE.hash(state)
 }
 
 /// Checks that a text can be a name. Readers check it, too: of any other text, the ledger would prove that it has no

@@ -5,7 +5,9 @@
 use bytes::Bytes;
 use cairn_proto::v1::{self, RejectReason, Role, Visibility};
 
-use super::{MAX_NAME, MAX_VALUE, NAMESPACE, check, earlier_key, latest_key, link, name_hash};
+use super::{
+    MAX_NAME, MAX_VALUE, NAMESPACE, check, earlier_key, latest_key, link_of_encoded, name_hash,
+};
 use crate::data::records::{self, values};
 use crate::data::{map, transaction};
 use crate::encoding::canonical;
@@ -90,8 +92,11 @@ fn transact(
         );
     }
     let place = records::place(ctx.height, ctx.position);
-    ctx.state
-        .extend(values::path_records(ctx.leaf_index, &place, &body.writes));
+    ctx.state.extend(values::path_records(
+        ctx.leaf_index,
+        &place,
+        entry.write_tree,
+    ));
     Ok(())
 }
 
@@ -215,7 +220,7 @@ fn advance(
         if let Some(record) = record {
             let latest: v1::KvState = map::decode(record.clone(), NAMESPACE, &name_hash.0)?;
             latest_version = latest.version;
-            next.previous = link(&latest).to_bytes();
+            next.previous = link_of_encoded(&record).to_bytes();
             changes.push((
                 map::map_key(NAMESPACE, &earlier_key(&name_hash, latest.version)),
                 record,

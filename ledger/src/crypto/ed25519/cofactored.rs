@@ -2,7 +2,7 @@
 
 use curve25519_dalek::edwards::{CompressedEdwardsY, EdwardsPoint};
 
-use super::{SMALL_ORDER, Signed, scalars, y_below_p};
+use super::{KeyCache, SMALL_ORDER, Signed, scalars, y_below_p};
 
 pub(super) fn verify(signed: &Signed<'_>) -> bool {
     let difference = || {
@@ -16,17 +16,21 @@ pub(super) fn verify(signed: &Signed<'_>) -> bool {
 }
 
 /// The result of [`verify`] for each signature. If the batch fails, each signature is verified again singly.
-pub(super) fn verify_all(all: &[Signed<'_>]) -> Vec<bool> {
+pub(super) fn verify_all(keys: &KeyCache, all: &[Signed<'_>]) -> Vec<bool> {
+    let is_allowed = |signed: &Signed<'_>| allowed_points(signed).is_some();
     // A browser would have to load the tables and the code of batches.
     #[cfg(not(target_family = "wasm"))]
     {
-        let is_allowed = |signed: &Signed<'_>| allowed_points(signed).is_some();
         let allowed = Vec::from_iter(all.iter().filter(|signed| is_allowed(signed)));
         if allowed.len() > 1 && super::batch::holds_for_all(&allowed) {
             return all.iter().map(is_allowed).collect();
         }
     }
-    all.iter().map(verify).collect()
+    // Honest signers make strict signatures, which the cache verifies in half the time.
+    let is_strict =
+        |signed: &Signed<'_>| keys.verify(signed.key, &signed.message, signed.signature);
+    let is_valid = |signed| is_allowed(signed) && (is_strict(signed) || verify(signed));
+    all.iter().map(is_valid).collect()
 }
 
 /// The encodings of A and R, unless one of them is not canonical or is a point of small order.
@@ -69,7 +73,7 @@ mod tests {
                 message: vec![number],
                 signature,
             });
-        verify_all(&Vec::from_iter(all))
+        verify_all(&KeyCache::default(), &Vec::from_iter(all))
     }
 
     proptest! {

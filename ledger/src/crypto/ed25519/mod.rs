@@ -47,7 +47,7 @@ impl Equation {
     pub(crate) fn verify_all(self, keys: &KeyCache, all: &[Signed<'_>]) -> Vec<bool> {
         match self {
             Equation::Strict => keys.verify_all(all),
-            Equation::Cofactored => cofactored::verify_all(all),
+            Equation::Cofactored => cofactored::verify_all(keys, all),
         }
     }
 }

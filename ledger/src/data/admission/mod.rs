@@ -14,7 +14,7 @@ use prost::Message;
 
 use crate::chain::Chain;
 use crate::crypto::ed25519::Equation;
-use crate::data::transaction::{self, MAX_WRITES, TransactionError, VALUES_FIELD};
+use crate::data::transaction::{self, MAX_WRITES, TransactionError, VALUES_FIELD, WriteTree};
 use crate::edition::Edition;
 use crate::encoding::canonical::{self, CanonicalError};
 use crate::entry;
@@ -39,6 +39,8 @@ pub struct Admitted {
     pub envelope: v1::Envelope,
     /// The entry as it was submitted.
     pub signed: v1::SignedEntry,
+    /// The tree of a transaction's writes.
+    pub write_tree: WriteTree,
 }
 
 impl Admitted {
@@ -246,13 +248,14 @@ pub(crate) fn parse(chain: &Chain, signed: v1::SignedEntry) -> Result<Admitted, 
     if !body_matches {
         return Err(AdmissionError::BodyMismatch);
     }
-    transaction::check(&envelope, &signed.body, &signed.values)?;
+    let write_tree = transaction::check(&envelope, &signed.body, &signed.values)?;
     check_signers(&envelope, &signed.signatures)?;
     Ok(Admitted {
         id: hash::plain(&signed.envelope),
         equation: Equation::Strict,
         envelope,
         signed,
+        write_tree,
     })
 }
 

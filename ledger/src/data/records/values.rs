@@ -10,11 +10,9 @@ use cairn_proto::v1;
 use super::{corrupt, entry_at, leaf_records};
 use crate::data::keyspace::{self, BODY, WRITE_PATHS};
 use crate::data::state::{StateError, StateRead, Writes};
-use crate::data::transaction::{self, TREE};
+use crate::data::transaction::{self, SEGMENT, TREE, WriteTree};
 use crate::hash::Hash;
 
-/// The writes of a segment. It is a power of two, so each segment is a subtree.
-const SEGMENT: usize = 16;
 /// The length of an entry's place.
 const PLACE_LEN: usize = 12;
 
@@ -53,16 +51,16 @@ fn segment_key(leaf_index: u64, segment: usize) -> Vec<u8> {
 }
 
 /// The records of the paths of a transaction that was accepted at `leaf_index`, in the order of their keys.
-pub(crate) fn path_records(leaf_index: u64, place: &[u8], writes: &[v1::Write]) -> Writes {
-    if writes.len() == 1 {
+pub(crate) fn path_records(leaf_index: u64, place: &[u8], tree: &WriteTree) -> Writes {
+    let WriteTree { leaves, segments } = tree;
+    if leaves.len() == 1 {
         return Vec::new();
     }
-    let leaves = Vec::from_iter(writes.iter().map(transaction::leaf_hash));
-    let roots = Vec::from_iter(leaves.chunks(SEGMENT).map(|segment| TREE.root_of(segment)));
-    let paths = TREE.paths_of(&roots);
+    let paths = TREE.paths_of(segments);
     let record = |(segment, leaves): (usize, &[Hash])| {
         let hashes = leaves.iter().chain(&paths[segment]);
-        let mut record = place.to_vec();
+        let mut record = Vec::with_capacity(place.len() + Hash::LEN * hashes.clone().count());
+        record.extend_from_slice(place);
         for hash in hashes {
             record.extend_from_slice(&hash.0);
         }

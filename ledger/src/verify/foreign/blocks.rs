@@ -215,7 +215,8 @@ impl Records<'_> {
             let writes = transaction::writes(&body).map_err(|error| corrupt(name(), error))?;
             self.values(&place, id, height, &writes)?;
             if outcome.rejected == 0 {
-                for (key, record) in values::path_records(outcome.leaf_index, &place, &writes) {
+                let tree = transaction::WriteTree::new(&writes);
+                for (key, record) in values::path_records(outcome.leaf_index, &place, &tree) {
                     ensure(
                         self.write_paths.expect(&key[1..])? == record,
                         name,

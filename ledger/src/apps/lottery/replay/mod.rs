@@ -297,6 +297,7 @@ impl Replay<'_, '_, '_> {
             author: entry.author.clone(),
             approvals: entry.approvals.clone(),
             values: &[],
+            write_tree: &Default::default(),
         };
         split_outcome((row.rule)(&mut self.ctx, &signed))
     }

@@ -294,6 +294,7 @@ pub(super) fn entry(
     Admitted {
         id: hash::plain(&bytes),
         equation: crate::crypto::ed25519::Equation::Strict,
+        write_tree: Default::default(),
         // Not part of the id, on which pinned roots depend.
         envelope: v1::Envelope {
             visibility: v1::Visibility::Public as i32,
