@@ -1,6 +1,6 @@
 //! Reads the list whose values are put, and the previous one with which it is compared.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use bytes::Bytes;
 use cairn_client::cause::{Cause, Intent};
@@ -197,7 +197,7 @@ struct Reader<'a> {
     is_public: bool,
     writes: Vec<Write>,
     /// The line of each name.
-    lines: BTreeMap<String, u64>,
+    lines: HashMap<String, u64>,
     problems: Problems,
     /// The bad lines that may be right, and those that have no data.
     to_confirm: Vec<u64>,
@@ -215,7 +215,7 @@ impl<'a> Reader<'a> {
             reading,
             is_public,
             writes: Vec::new(),
-            lines: BTreeMap::new(),
+            lines: HashMap::new(),
             problems: Problems::up_to(MAX_SHOWN),
             to_confirm: Vec::new(),
             with_values: Vec::new(),

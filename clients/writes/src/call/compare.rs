@@ -53,7 +53,7 @@ impl PutCall<'_> {
     }
 
     pub(super) fn queue_comparisons(&mut self, indexes: Vec<usize>) {
-        let batches = self.batches(&indexes).into_iter();
+        let batches = self.batches_for_nodes(indexes).into_iter();
         self.queue
             .extend(batches.map(|batch| Task::Compare(Comparison::new(batch))));
     }

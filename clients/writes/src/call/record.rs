@@ -3,6 +3,7 @@
 //! A rejection does not say which names caused it, so the call compares the entry's rows again. In a list, the rows
 //! that have not lost go into a new entry.
 
+use cairn_ledger::apps::kv::latest_key;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify::Version;
 
@@ -31,8 +32,18 @@ impl PutCall<'_> {
         }
     }
 
+    /// Like [`Self::batches`], but the names of a batch are neighbours in the map where that is possible. A node then
+    /// reads and rewrites each page of the map for one batch, and not for most batches.
+    pub(super) fn batches_for_nodes(&self, mut indexes: Vec<usize>) -> Vec<Batch> {
+        if indexes.len() > BATCH && !self.is_atomic() && self.options.idempotency_key.is_none() {
+            indexes.sort_by_cached_key(|index| latest_key(&self.name_hash(*index)));
+            indexes.chunks_mut(BATCH).for_each(<[usize]>::sort_unstable);
+        }
+        self.batches(&indexes)
+    }
+
     pub(super) fn queue_submissions(&mut self, due: Vec<usize>) {
-        let batches = self.batches(&due).into_iter();
+        let batches = self.batches_for_nodes(due).into_iter();
         self.queue
             .extend(batches.map(|batch| Task::Submit(batch, Vec::new())));
     }

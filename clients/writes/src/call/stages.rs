@@ -7,7 +7,7 @@ use cairn_ledger::apps::kv::decide::{self, Outcome};
 use cairn_ledger::apps::kv::guessable;
 use cairn_proto::v1::RejectReason;
 
-use super::{Progress, PutCall, Stage, Task};
+use super::{MAX_IN_PROGRESS, Progress, PutCall, Stage, Task};
 use crate::options::Goal;
 use crate::report::{PutError, Row};
 
@@ -120,7 +120,8 @@ impl PutCall<'_> {
         if !self.options.allow_confusable && !new.is_empty() {
             let names = self.writes.iter().map(|write| write.put.name.clone());
             let search = Search::new(names.collect(), &BTreeSet::from_iter(new));
-            self.queue.push_back(Task::FindConfusable(search));
+            let parts = search.split(MAX_IN_PROGRESS).into_iter();
+            self.queue.extend(parts.map(Task::FindConfusable));
         }
         Ok(())
     }

@@ -8,6 +8,7 @@
 //! find a recorded name whose spelling is not among these.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
+use std::sync::Arc;
 
 use icu_normalizer::DecomposingNormalizerBorrowed;
 
@@ -32,7 +33,7 @@ const LATIN_LETTERS: &str = "ABEKMHOPCTXaeopcyxiABEZHIKMNOPTYXo";
 /// A search for the confusable names of one call.
 #[derive(Debug)]
 pub struct Search {
-    names: Vec<String>,
+    names: Arc<[String]>,
     /// The indexes of the new names whose spellings are not queued yet.
     waiting: VecDeque<usize>,
     /// The spellings to look up, each with the index of its new name.
@@ -63,11 +64,27 @@ impl Search {
             }
         }
         Search {
-            names,
+            names: names.into(),
             waiting,
             queued: VecDeque::new(),
             found,
         }
+    }
+
+    /// Divides a search that has not begun into at most `parts` searches, which can run at the same time.
+    pub fn split(mut self, parts: usize) -> Vec<Search> {
+        let share = self.waiting.len().div_ceil(parts).max(MAX_BATCH);
+        let mut searches = Vec::new();
+        while self.waiting.len() > share {
+            searches.push(Search {
+                names: self.names.clone(),
+                waiting: self.waiting.drain(..share).collect(),
+                queued: VecDeque::new(),
+                found: BTreeMap::new(),
+            });
+        }
+        searches.push(self);
+        searches
     }
 
     /// The names to look up next. The search is complete if there are none.
@@ -112,6 +129,9 @@ impl Search {
 
 /// The spelling that all names of the same appearance have in common.
 fn skeleton(name: &str) -> String {
+    if name.bytes().all(|byte| byte.is_ascii_graphic()) {
+        return name.to_owned();
+    }
     let plain: String = spelling::plain(name).chars().map(usual_form).collect();
     with_spaces(&plain, " ")
 }
@@ -140,6 +160,9 @@ fn is_hyphen(character: char) -> bool {
 /// Other spellings under which the name is likely to be recorded.
 fn spellings(name: &str) -> BTreeSet<String> {
     let mut spellings = BTreeSet::new();
+    if name.chars().all(has_one_spelling) {
+        return spellings;
+    }
     for base in BTreeSet::from([name.to_owned(), skeleton(name)]) {
         spellings.extend(SPACES.map(|space| with_spaces(&base, space)));
         for (at, _) in base.match_indices(' ').take(MAX_SINGLE_SPACES) {
@@ -160,6 +183,10 @@ fn spellings(name: &str) -> BTreeSet<String> {
     spellings.insert(name.replace(['\u{2006}', '\u{2009}', '\u{200a}', '\u{202f}'], ""));
     spellings.retain(|spelling| spelling != name && super::check_name(spelling).is_ok());
     spellings
+}
+
+fn has_one_spelling(character: char) -> bool {
+    character.is_ascii_alphanumeric() || matches!(character, '/' | '.' | '_')
 }
 
 /// The name with `space` in place of each run of white space.
@@ -252,6 +279,23 @@ mod tests {
             refused(&names, "other"),
             ["\"葛\" is new, and looks like \"葛[U+E0100]\""]
         );
+    }
+
+    #[test]
+    fn the_parts_of_a_search_find_each_confusable_name_once() {
+        let mut names = Vec::from_iter((0..2_500).map(|number| format!("AB-{number}")));
+        names.push("AB\u{2011}3".to_owned());
+        let recorded = ["AB\u{2013}0", "AB\u{2013}1000", "AB\u{2013}2499"];
+        let parts = Search::new(names, &(0..=2_500).collect()).split(8);
+        assert_eq!(parts.len(), 3);
+        let mut refused = Vec::new();
+        for mut search in parts {
+            while let batch @ [_, ..] = &search.next_batch()[..] {
+                search.advance(batch.iter().map(|name| recorded.contains(&name.as_str())));
+            }
+            refused.extend(search.refusals().map(|(index, _)| index));
+        }
+        assert_eq!(refused, [0, 1_000, 2_499, 2_500]);
     }
 
     #[test]

@@ -47,8 +47,20 @@ const RESULTS: &str = "已选 已选房 选定 未选 未选房 不选 待选 �
 /// Parts of longer results, such as 自愿放弃选房.
 const IN_RESULTS: [&str; 7] = ["放弃", "放棄", "弃权", "弃选", "未到场", "缺席", "取消资格"];
 /// The months, of which dates have the first three letters or all.
-const MONTHS: &str =
-    "JANUARY FEBRUARY MARCH APRIL MAY JUNE JULY AUGUST SEPTEMBER OCTOBER NOVEMBER DECEMBER";
+const MONTHS: [&str; 12] = [
+    "JANUARY",
+    "FEBRUARY",
+    "MARCH",
+    "APRIL",
+    "MAY",
+    "JUNE",
+    "JULY",
+    "AUGUST",
+    "SEPTEMBER",
+    "OCTOBER",
+    "NOVEMBER",
+    "DECEMBER",
+];
 
 /// Why `text` can be neither an identity nor a unit. None if it can, or if it is empty.
 pub fn flaw(text: &str) -> Option<Flaw> {
@@ -109,7 +121,7 @@ fn is_date(text: &str) -> bool {
         |part: &str, most| part.len() <= 2 && number(part).is_some_and(|n| (1..=most).contains(&n));
     let is_year = |part: &str| number(part).is_some_and(|year| (1899..=2099).contains(&year));
     let is_month_name = |part: &str| {
-        let mut months = MONTHS.split(' ');
+        let mut months = MONTHS.into_iter();
         months.any(|month| part == month || part == &month[..3] || part == "SEPT")
     };
     // A time may follow.

@@ -118,7 +118,7 @@ impl KvService for KvApi {
         };
         let reader = Reader::linearizable(&self.backend, &request, options).await?;
         self.restricted
-            .read(&request, format!("the latest values under{named}"))?;
+            .read(&request, format_args!("the latest values under{named}"))?;
         let bodies = self.restricted.bodies();
         let request = request.into_inner();
         reader
