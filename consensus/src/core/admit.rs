@@ -27,8 +27,9 @@ impl Core {
     /// An invalid signature makes the whole batch slower, so a stranger's entries do not belong here.
     pub async fn admit_in_group(&self, entries: Vec<Bytes>) -> Vec<Result<Admitted, NotAdmitted>> {
         let (reply, results) = oneshot::channel();
+        let count = entries.len();
         let request = AdmissionRequest { entries, reply };
-        let group = self.shared.admissions.join(request).await;
+        let group = self.shared.admissions.join(request, count).await;
         if !group.is_empty() {
             let entries = Vec::from_iter(group.iter().flat_map(|request| request.entries.clone()));
             let mut admitted = self.admit_all(&entries).into_iter();

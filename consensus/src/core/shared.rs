@@ -19,7 +19,7 @@ use crate::leadership::omission::OmissionMonitor;
 use crate::ledger_state::LedgerState;
 use crate::network::Network;
 use crate::ordering::admission::AdmissionRequest;
-use crate::ordering::group::Group;
+use crate::ordering::group::Groups;
 use crate::ordering::submit::Submitter;
 use crate::peers::links::Links;
 use crate::peers::members_clock::MembersClock;
@@ -61,7 +61,7 @@ pub(crate) struct Shared {
     pub(crate) receiver: Arc<Receiver>,
     pub(crate) state_sender: Arc<Sender>,
     pub(crate) certificate_sync: Arc<CertificateSync>,
-    pub(crate) admissions: Group<AdmissionRequest>,
+    pub(crate) admissions: Groups<AdmissionRequest>,
     pub(crate) submitter: Arc<Submitter>,
     pub(crate) tracker: Arc<Tracker>,
     pub(crate) queue: Arc<Queue>,

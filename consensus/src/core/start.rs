@@ -27,7 +27,7 @@ use crate::leadership::leadership_transfer::LeadershipTransfer;
 use crate::leadership::omission::OmissionMonitor;
 use crate::ledger_state::LedgerState;
 use crate::network::MAX_FRAME_BYTES;
-use crate::ordering::group::Group;
+use crate::ordering::group::Groups;
 use crate::ordering::outbox::Outbox;
 use crate::ordering::recent_reads::RecentReads;
 use crate::ordering::submit::Submitter;
@@ -356,7 +356,7 @@ fn assemble(
         rollback_check,
         certified_state,
         read_barrier,
-        admissions: Group::default(),
+        admissions: Groups::default(),
         is_starting: watch::Sender::new(true),
         reversions: Arc::default(),
         reachable: watch::Sender::new(Arc::default()),

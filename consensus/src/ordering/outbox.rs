@@ -10,7 +10,7 @@ use cairn_proto::v1;
 use prost::Message as _;
 use tokio::sync::oneshot;
 
-use super::group::Group;
+use super::group::Groups;
 use super::member_check::has_one_sender;
 use crate::network::{Lane, Network};
 use crate::pending::entry::PendingEntry;
@@ -26,7 +26,7 @@ pub(crate) struct Outbox {
     network: Arc<dyn Network>,
     /// How long the leader may take to respond.
     deadline: Duration,
-    group: Group<Batch>,
+    groups: Groups<Batch>,
 }
 
 /// The entries of one call.
@@ -48,7 +48,7 @@ impl Outbox {
         Outbox {
             network,
             deadline,
-            group: Group::default(),
+            groups: Groups::default(),
         }
     }
 
@@ -65,7 +65,7 @@ impl Outbox {
             entries: entries.to_vec(),
             reply,
         };
-        for batches in into_requests(self.group.join(batch).await) {
+        for batches in into_requests(self.groups.join(batch, entries.len()).await) {
             // A task of its own, because this call may be cancelled while the others wait.
             tokio::spawn(self.clone().request(batches));
         }
@@ -74,7 +74,6 @@ impl Outbox {
 
     /// Sends one request. Without a valid response, the batches are dropped, which tells their callers.
     async fn request(self: Arc<Self>, mut batches: Vec<Batch>) {
-        // A change of members must not be sent after its call has ended.
         batches.retain(|batch| !batch.reply.is_closed());
         let Some(leader) = batches.first().map(|batch| batch.leader) else {
             return;
@@ -89,7 +88,18 @@ impl Outbox {
         let call = self
             .network
             .call(leader, Lane::Forward, request.encode_to_vec().into());
-        let response = match tokio::time::timeout(self.deadline, call).await {
+        // A request can wait in its lane, and a change of members must not be sent after its call has ended.
+        let all_ended = async {
+            for batch in &mut batches {
+                batch.reply.closed().await;
+            }
+        };
+        let response = tokio::select! {
+            biased;
+            () = all_ended => return,
+            response = tokio::time::timeout(self.deadline, call) => response,
+        };
+        let response = match response {
             Ok(Ok(response)) => response,
             Ok(Err(error)) => return tracing::debug!(leader, %error, "forwarding failed"),
             Err(_) => return,
@@ -138,9 +148,13 @@ fn into_requests(batches: Vec<Batch>) -> Vec<Vec<Batch>> {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
+    use async_trait::async_trait;
+    use bytes::Bytes;
     use cairn_ledger::hash::Hash;
+    use tokio::time::{sleep, timeout};
 
     use super::*;
+    use crate::network::NetworkError;
 
     fn batch(leader: u64, kind: v1::EntryKind, count: usize, bytes: usize) -> Batch {
         let mut entry = PendingEntry::for_test(Hash::ZERO, 0, bytes);
@@ -159,6 +173,37 @@ mod tests {
     /// The number of batches in each request.
     fn sizes(batches: Vec<Batch>) -> Vec<usize> {
         into_requests(batches).iter().map(Vec::len).collect()
+    }
+
+    /// A leader that takes no request. Each waiting request holds a clone of the marker.
+    struct StalledLane(Arc<()>);
+
+    #[async_trait]
+    impl Network for StalledLane {
+        async fn call(&self, _: u64, _: Lane, _: Bytes) -> Result<Bytes, NetworkError> {
+            let _marker = self.0.clone();
+            std::future::pending().await
+        }
+
+        fn connected(&self, _: u64) -> bool {
+            true
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_request_is_withdrawn_when_all_of_its_calls_have_ended() {
+        let marker = Arc::new(());
+        let network = Arc::new(StalledLane(marker.clone()));
+        let outbox = Arc::new(Outbox::new(network, Duration::from_secs(60)));
+        let entries = batch(1, v1::EntryKind::Evidence, 1, 500).entries;
+        let send = |seconds| timeout(Duration::from_secs(seconds), outbox.send(1, &entries));
+        let requests_after = async |seconds| {
+            sleep(Duration::from_secs(seconds)).await;
+            Arc::strong_count(&marker) - 2
+        };
+        let (.., between, after) =
+            tokio::join!(send(1), send(3), requests_after(2), requests_after(4));
+        assert_eq!([between, after], [1, 0]);
     }
 
     #[test]

@@ -2,7 +2,8 @@
 //!
 //! After a batch has failed, each of its signatures is verified again, so one invalid signature slows down all calls of
 //! the batch. Anybody can send such a signature, and anybody can repeat a recorded entry. But only an author has an
-//! entry that the ledger has not seen yet.
+//! entry that the ledger has not seen yet. A stranger can copy such an entry only to a node that is behind, and then
+//! slows down one group.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
