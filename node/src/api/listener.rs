@@ -12,6 +12,7 @@ use std::collections::VecDeque;
 use std::convert::Infallible;
 use std::future::poll_fn;
 use std::io;
+use std::mem;
 use std::net::{IpAddr, Ipv4Addr};
 use std::pin::{Pin, pin};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -19,8 +20,10 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use futures::FutureExt as _;
+use hyper::body::Incoming;
 use hyper::rt::Executor;
 use hyper::service::service_fn;
+use hyper::{Request, Version};
 use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::server::conn::auto;
 use tokio::io::{AsyncRead, AsyncWrite};
@@ -233,7 +236,8 @@ impl Listener {
         });
         let io = TokioIo::new(Announcer::new(io, limit.clone()));
         // This runs when a call arrives, so calls count while they wait for their turn.
-        let answer = service_fn(|request| {
+        let answer = service_fn(|request: Request<Incoming>| {
+            let is_http2 = request.version() == Version::HTTP_2;
             let admitted = match limit.as_ref().map(|limit| limit.admit()) {
                 None => Ok((request, connection.clone())),
                 Some(Ok(place)) => Ok((request, connection.with_place(place))),
@@ -241,6 +245,9 @@ impl Listener {
             };
             let dispatcher = self.dispatcher.clone();
             async move {
+                if is_http2 {
+                    pause_once().await;
+                }
                 Ok::<_, Infallible>(match admitted {
                     // Allocated only now: thousands of waiting calls would fill the processor's caches.
                     Ok((request, call)) => Box::pin(dispatcher.handle(request, call)).await,
@@ -297,6 +304,21 @@ impl Listener {
     }
 }
 
+/// hyper notices that a client has cancelled a call only while the call waits. So each call begins with this pause, and
+/// a node under overload spends no time on responses that nobody waits for.
+async fn pause_once() {
+    let mut has_paused = false;
+    poll_fn(|cx| {
+        if mem::replace(&mut has_paused, true) {
+            return Poll::Ready(());
+        }
+        cx.waker().wake_by_ref();
+        Poll::Pending
+    })
+    .await;
+}
+
+/// A call that begins with [`pause_once`]. If it ends in that pause, its client has cancelled it.
 type Call = Pin<Box<dyn Future<Output = ()> + Send>>;
 
 /// Calls that were read on one connection and have not begun.
@@ -338,15 +360,16 @@ impl PendingCalls {
         cx: &mut Context<'_>,
     ) -> Poll<T> {
         let read = connection.as_mut().poll(cx);
+        if read.is_ready() || self.lock().is_empty() {
+            return read;
+        }
         let calls: Vec<Call> = {
             let mut pending = self.lock();
             let beyond = pending.len().saturating_sub(self.max);
-            let begin = pending.len().min(CALLS_PER_TURN.max(beyond));
-            pending.drain(..begin).collect()
+            let is_wanted = |mut call: Call| (&mut call).now_or_never().is_none().then_some(call);
+            let wanted = std::iter::from_fn(|| pending.pop_front()).filter_map(is_wanted);
+            wanted.take(CALLS_PER_TURN.max(beyond)).collect()
         };
-        if read.is_ready() || calls.is_empty() {
-            return read;
-        }
         for mut call in calls {
             if (&mut call).now_or_never().is_none() {
                 tokio::spawn(call);
@@ -367,7 +390,6 @@ mod tests {
     use futures::future::join_all;
     use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _, DuplexStream};
     use tokio::sync::Barrier;
-    use tonic::codegen::http::Request;
     use tonic::service::Routes;
     use tonic::transport::Endpoint;
     use tower::ServiceExt as _;
@@ -495,13 +517,44 @@ mod tests {
     }
 
     #[tokio::test]
+    async fn calls_that_were_cancelled_while_they_waited_are_not_served() {
+        let served = Arc::new(Mutex::new(0));
+        let counter = served.clone();
+        let page = get(move || async move { *counter.lock().unwrap() += 1 });
+        let listener = public(axum::Router::new().route("/", page));
+        let slot = listener.slots.enter(Ipv4Addr::LOCALHOST.into());
+        let slot = slot.await.unwrap();
+        let (mut client, stream) = tokio::io::duplex(1 << 16);
+        // Twenty requests for the page, and RST_STREAM for all but the last two.
+        let mut frames = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0".to_vec();
+        for id in (1..40).step_by(2) {
+            frames.extend([0, 0, 6, 1, 5, 0, 0, 0, id, 0x82, 0x86, 0x84, 1, 1, b'a']);
+        }
+        for id in (1..36).step_by(2) {
+            frames.extend([0, 0, 4, 3, 0, 0, 0, 0, id, 0, 0, 0, 8]);
+        }
+        client.write_all(&frames).await.unwrap();
+        tokio::spawn(listener.connect(stream, slot, CancellationToken::new()));
+        let mut head = [0; 9];
+        while head[8] != 39 {
+            client.read_exact(&mut head).await.unwrap();
+            let mut payload = vec![0; usize::from(head[2])];
+            client.read_exact(&mut payload).await.unwrap();
+        }
+        assert_eq!(*served.lock().unwrap(), 2);
+    }
+
+    #[tokio::test]
     async fn a_single_call_comes_before_the_many_of_another_connection() {
         let began = Arc::new(Mutex::new(Vec::new()));
         let connection = |name: &'static str, calls: usize| {
             let (pending, began) = (PendingCalls::new(16), began.clone());
             for _ in 0..calls {
                 let began = began.clone();
-                pending.execute(async move { began.lock().unwrap().push(name) });
+                pending.execute(async move {
+                    pause_once().await;
+                    began.lock().unwrap().push(name);
+                });
             }
             let all = async move {
                 while began.lock().unwrap().len() < 17 {

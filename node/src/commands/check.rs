@@ -40,7 +40,7 @@ pub(super) fn run(flags: Flags, is_strict: bool) -> anyhow::Result<()> {
     };
     if let Some(files) = config.tls.clone() {
         // Only a warning: clients may trust more roots than this machine.
-        match tls::Tls::load(files)?.check_chain() {
+        match tls::Tls::load(files)?.check_chain(&rustls_native_certs::load_native_certs().certs) {
             Ok(None) => {}
             Ok(Some(warning)) => log::print_warning(&format!("tls: {warning}")),
             Err(error) => log::print_warning(&format!("tls: {error}")),

@@ -194,7 +194,8 @@ fn run_checks(config: &Config, report: &mut Report) -> anyhow::Result<()> {
     if let Some(warning) = space_warning {
         report.add(CHECK, "disk", warning, Some(Cause::LowSpace));
     }
-    for certificate in machine::certificates(config) {
+    let roots = rustls_native_certs::load_native_certs().certs;
+    for certificate in machine::certificates(config, &roots) {
         let warning = certificate.as_ref().ok().and_then(|found| found.1.clone());
         report.result(
             "certificate",

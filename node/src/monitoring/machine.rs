@@ -9,6 +9,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use anyhow::{Context as _, anyhow, bail};
 use cairn_files::own_file;
 use cairn_proto::v1::{Fault, GetNodeStatusResponse};
+use tokio_rustls::rustls::pki_types::CertificateDer;
 
 use super::{backups, failure, faults, memory, watchdog};
 use crate::cause::Cause;
@@ -60,7 +61,10 @@ pub(super) fn resident_memory() -> Option<u64> {
 
 /// What is wrong with the certificates in the settings.
 pub(super) fn certificate_faults(config: &Config) -> impl Iterator<Item = Fault> {
-    let errors = certificates(config).into_iter().filter_map(Result::err);
+    // The machine's roots only decide about warnings, and reading them costs as much as 500 status proofs.
+    let errors = certificates(config, &[])
+        .into_iter()
+        .filter_map(Result::err);
     errors.map(|error| Fault {
         cause: Cause::Certificate.key(),
         text: format!("the TLS certificate: {error:#}"),
@@ -85,8 +89,9 @@ pub fn clear_text_listeners(config: &Config) -> Vec<(&'static str, SocketAddr)> 
 /// their roots.
 type Found = anyhow::Result<(String, Option<String>)>;
 
-/// Checks the certificate of each listener, and that those of its clients can be read.
-pub fn certificates(config: &Config) -> Vec<Found> {
+/// Checks the certificate of each listener against these roots, and that those of its clients can be read.
+pub fn certificates(config: &Config, roots: &[CertificateDer<'_>]) -> Vec<Found> {
+    let certificate = |files| certificate(files, roots);
     let none = "none for the public and for offices, so their connections are not encrypted";
     let shared = config.tls.clone();
     let mut found = vec![shared.map_or(Ok((none.to_owned(), None)), certificate)];
@@ -124,11 +129,11 @@ pub fn readable_tls_keys(config: &Config) -> BTreeSet<&Path> {
         .collect()
 }
 
-fn certificate(files: TlsFiles) -> Found {
+fn certificate(files: TlsFiles, roots: &[CertificateDer<'_>]) -> Found {
     let at = files.certificate.display().to_string();
     let tls = Tls::load(files)?;
     let expires_at = tls.expires_at_s().context("its expiry date is unknown")?;
-    let warning = tls.check_chain().map_err(anyhow::Error::msg)?;
+    let warning = tls.check_chain(roots).map_err(anyhow::Error::msg)?;
     let now = SystemTime::now().duration_since(UNIX_EPOCH)?;
     let left = Duration::from_secs(u64::try_from(expires_at).unwrap_or(0)).saturating_sub(now);
     let days = left.as_secs() / 86_400;

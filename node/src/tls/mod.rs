@@ -251,14 +251,13 @@ impl Tls {
         })
     }
 
-    /// Checks that the certificate chains to a root: see [`files::check_chain`].
-    pub fn check_chain(&self) -> Result<Option<String>, String> {
+    /// Checks that the certificate chains to one of these roots: see [`files::check_chain`].
+    pub fn check_chain(&self, roots: &[CertificateDer<'_>]) -> Result<Option<String>, String> {
         let [certificate, _] = &self.read;
         let chain = certificates::read(certificate).unwrap_or_default();
-        let roots = rustls_native_certs::load_native_certs().certs;
         let at = self.files.certificate.display();
         let algorithms = provider().signature_verification_algorithms;
-        files::check_chain(certificate, &chain, &roots)
+        files::check_chain(certificate, &chain, roots)
             .and_then(|warning| files::check_acceptable(&chain, algorithms).map(|()| warning))
             .map_err(|error| format!("{at}: {error}"))
     }
@@ -398,7 +397,7 @@ mod tests {
             let tls = Tls::load(files.clone()).unwrap();
             assert_eq!(tls.current.0.read().unwrap().cert, expected);
             // The order is accepted, and only the last check finds that the test's certificate is an authority's.
-            assert!(tls.check_chain().unwrap_err().contains("CA:TRUE"));
+            assert!(tls.check_chain(&[]).unwrap_err().contains("CA:TRUE"));
             let listed = [("auditor".to_owned(), files.certificate.clone())];
             let auditors = ClientCertificates::load("auditors", &listed.into()).unwrap();
             assert!(auditors.name_of(node.0.der()).is_some());
