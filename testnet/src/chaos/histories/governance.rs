@@ -24,6 +24,8 @@ const RETRY_DELAY: Duration = Duration::from_millis(300);
 
 pub(super) struct Offices {
     cairn: Cairn,
+    /// For commands that refuse the flags of a ledger.
+    offline: Cairn,
     layout: Layout,
     founders: Vec<u64>,
 }
@@ -33,9 +35,10 @@ impl Offices {
         let layout = cluster.layout().clone();
         let founders = cluster.ids();
         let nodes = urls(&register.nodes[..founders.len()]);
-        let cairn = Cairn::offline(&register.programs, &layout);
+        let offline = Cairn::offline(&register.programs, &layout);
         Offices {
-            cairn: cairn.online(&nodes, &cluster.plan.chain_id),
+            cairn: offline.online(&nodes, &cluster.plan.chain_id),
+            offline,
             layout,
             founders,
         }
@@ -68,7 +71,7 @@ impl Offices {
         let mut init = args!["member", "init", "--institution", guest.institution];
         init.extend(args!["--role", guest.role, "--out", keys]);
         init.extend(args!["--address", address.to_string()]);
-        self.cairn.run(init).await?;
+        self.offline.run(init).await?;
         fs::create_dir_all(self.layout.node(id))?;
         let node_keys = keys.join("node/keys");
         fs::rename(node_keys.join("network.key"), self.layout.network_key(id))?;
