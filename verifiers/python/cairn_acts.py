@@ -1,51 +1,57 @@
-"""Verifies the acts of an authority in a saved response, and says how much of the authority's log they are.
+"""Verifies the acts of an authority in a file, and says which period they cover.
 
-It follows "The acts of an authority" in section 15 of the page "Formats".
+It follows "The acts of an authority in a file" in section 12 of the page "Formats".
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Any
 
+import cairn_facts
 from cairn_crypto import blake3
 from cairn_facts import Facts
-from cairn_json import ENUMS, word
-from cairn_ledger import MAX_ENTRY_BYTES
-from cairn_messages import Message, decode, format_time, visible, walk
+from cairn_ledger import Certified
+from cairn_messages import Message, decode, format_time, visible
+from cairn_show import WORDS, quoted
 
-KINDS = {number: word(name) for name, number in ENUMS["ActKind"].items()}
-
-
-def find_facts(file: Message, acts: bytes | None) -> Facts | None:
-    """None: the file does not prove an authority's log. The caller has verified the file and the acts."""
-    receipt = file.map_receipt
-    if not receipt or receipt.namespace != "acts of":
-        return None
-    fields = list(walk(acts or b""))
-    first = sum(value for number, value in fields if number == 1 and isinstance(value, int))
-    encoded = [value for number, value in fields if number == 2 and isinstance(value, bytes)]
-    listed = [act_facts(index, act) for index, act in enumerate(encoded, first)]
-    total = decode("AuthorityLog", receipt.proof.value).size
-    return {"total": total, "is_complete": len(listed) == total, "listed": listed}
+NAMESPACE = "acts of"
 
 
-def act_facts(index: int, act: bytes) -> Facts:
-    fields: dict[int, Any] = dict(walk(act))
+def find_facts(file: Message) -> Facts:
+    """The key `acts` of `cairn proof verify -o json`. The caller has verified the authority's log and the acts."""
+    total = decode("AuthorityLog", file.map_receipt.proof.value).size
+    numbered = enumerate(file.acts.acts, file.acts.first_index) if file.acts else ()
+    listed = [act_facts(index, act) for index, act in numbered]
+    period = find_period(file.acts, total) if file.acts else None
+    return {"total": total, "is_complete": len(listed) == total, "listed": listed, "period": period}
+
+
+def find_period(given: Message, total: int) -> Facts | None:
+    """The period of which the range has all acts. A neighbour of the range can have the time of the act at its edge."""
+    acts = given.acts
+    from_ms = acts[0].timestamp_ms + 1 if given.first_index else 0
+    to_ms = None if given.first_index + len(acts) == total else acts[-1].timestamp_ms
+    return {"from_ms": from_ms, "to_ms": to_ms} if to_ms is None or to_ms > from_ms else None
+
+
+def act_facts(index: int, act: Message) -> Facts:
     return {
         "index": index,
-        "kind": KINDS.get(fields.get(1, 0), "unspecified"),
-        "leaf_index": fields.get(2, 0),
-        "timestamp_ms": fields.get(4, 0),
-        "region": fields.get(5, b"").decode(),
-        "order_id": fields.get(6, b"").hex(),
-        "reason": fields.get(7, b"").decode(),
-        "codes": fields.get(8, 0),
+        "kind": WORDS["ActKind"][act.kind] or "unspecified",
+        "leaf_index": act.leaf_index,
+        "timestamp_ms": act.timestamp_ms,
+        "region": act.region,
+        "order_id": act.order_id.hex(),
+        "reason": act.reason,
+        "codes": act.codes,
     }
 
 
-def describe(facts: Facts) -> Iterator[str]:
-    total, listed = facts["total"], facts["listed"]
+def describe(file: Message, certified: Certified) -> Iterator[str]:
+    facts = find_facts(file)
+    total, listed, period = facts["total"], facts["listed"], facts["period"]
+    names = [author.name for author in certified.genesis.authors if author.public_key == file.map_receipt.key]
+    yield from (f"The authority is {quoted(name)}." for name in names)
     if facts["is_complete"]:
         yield f"The list is complete: this file has all acts of the authority, which are {total}."
     elif listed:
@@ -53,6 +59,10 @@ def describe(facts: Facts) -> Iterator[str]:
         yield f"The list is NOT complete: this file has only the acts {first} to {last} of {total}."
     else:
         yield f"The list is NOT complete: the authority has {total} acts, and this file has none of them."
+    if period:
+        yield f"It has all acts of the period {cairn_facts.tell_period(period['from_ms'], period['to_ms'], certified)}."
+    elif listed:
+        yield "It covers no period: acts with the same time may be missing."
     for act in listed:
         place = f"in {visible(act['region'])} at {format_time(act['timestamp_ms'])}, leaf {act['leaf_index']}"
         codes = f"; health codes: {act['codes']}" if act["codes"] else ""
@@ -60,18 +70,16 @@ def describe(facts: Facts) -> Iterator[str]:
         yield f"Act {act['index'] + 1}: {act['kind']} {place}{codes}{order}."
 
 
-def is_in_acts(log: bytes, acts: bytes) -> bool:
-    """Are these consecutive acts of the log?"""
-    fields: dict[int, list[Any]] = {1: [], 2: [], 3: [], 4: []}
-    for number, value in walk(acts):
-        fields[number].append(value)
-    first, leaves, before, after = sum(fields[1]), fields[2], fields[3], fields[4]
-    end, proven = first + len(leaves), decode("AuthorityLog", log)
-    if end > proven.size or len(leaves) > 4096 or sum(map(len, leaves)) > MAX_ENTRY_BYTES:
+def is_in_log(log: bytes, given: Message) -> bool:
+    """Whether the ActRange has consecutive acts of this AuthorityLog, and has an act unless the log is empty."""
+    proven, acts, first = decode("AuthorityLog", log), given.acts, given.first_index
+    end = first + len(acts)
+    is_ordered = all(a.leaf_index < b.leaf_index and a.timestamp_ms <= b.timestamp_ms for a, b in zip(acts, acts[1:]))
+    if end > proven.size or (proven.size and not acts) or not is_ordered:
         return False
-    heights = [*subtree_heights(0, first), *[0] * len(leaves), *subtree_heights(end, proven.size)]
-    hashes = [*before, *(blake3(b"\0" + leaf) for leaf in leaves), *after]
-    has_form = len(before) == len(subtree_heights(0, first)) and len(hashes) == len(heights)
+    heights = [*subtree_heights(0, first), *[0] * len(acts), *subtree_heights(end, proven.size)]
+    hashes = [*given.before, *(blake3(b"\0" + act.raw) for act in acts), *given.after]
+    has_form = len(given.before) == len(subtree_heights(0, first)) and len(hashes) == len(heights)
     if not has_form or any(len(node) != 32 for node in hashes):
         return False
     edge: list[tuple[int, bytes]] = []

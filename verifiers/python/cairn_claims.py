@@ -9,16 +9,13 @@ from __future__ import annotations
 from typing import Any
 
 import cairn_kv
-from cairn_consistency import members_of
-from cairn_crypto import blake3, domain
+from cairn_crypto import blake3
 from cairn_facts import Facts
-from cairn_json import ENUMS, quoted, to_bytes, to_message, word
-from cairn_ledger import MAX_ENTRY_BYTES, by_key
-from cairn_map import NAMESPACES
+from cairn_json import quoted
+from cairn_ledger import MAX_ENTRY_BYTES
 from cairn_messages import InvalidProof, Message, decode
 
 PROSE = ("influence", "not_shown", "remark")  # sentences for people, which differ between releases
-ROLES = {number: word(name) for name, number in ENUMS["Role"].items()}
 
 
 def agree(field: str, is_same: object) -> None:
@@ -47,51 +44,6 @@ def compare_value(name: str, claim: Any, fact: Any, unproven: set[str]) -> None:
         agree(name, claim == fact and isinstance(claim, bool) == isinstance(fact, bool))
 
 
-def check_facts(file: Message, claims: Facts, facts: Facts, unproven: set[str]) -> None:
-    """Compares the facts beside a proof file with `facts`, and with the parts of the file that `facts` omit."""
-    claims = dict(claims)
-    proof = file.kv.pages[0] if file.kv else file.receipt or file.map_receipt or file.applicant or file.consistency
-    facts = facts | {"certificate": facts["certificate"] | describe_cosigners(file, proof, proof.checkpoint)}
-    if file.consistency:
-        facts["held"] = facts["held"] | describe_cosigners(file, proof, proof.held)
-    if file.map_receipt and "value" in claims:
-        agree("value", to_value(proof, claims.pop("value")) == (proof.proof.value or None))
-    if file.applicant and "place" in claims:
-        place = to_message("PlaceState", claims.pop("place"), "place", is_http=True)
-        agree("place", place == (proof.place.value if proof.place else b""))
-    # With both states, a node shows a mixture of them.
-    if file.applicant and "lottery" in claims and not proof.whole_lottery:
-        agree(
-            "lottery", to_message("LotteryState", claims.pop("lottery"), "lottery", is_http=True) == proof.lottery.value
-        )
-    compare("", claims, facts, unproven)
-
-
-def describe_cosigners(file: Message, proof: Message, checkpoint: Message) -> Facts:
-    epoch = decode("Header", checkpoint.header).epoch
-    members = by_key(members_of(file, proof.epoch_changes, epoch), "cosign_key")
-    cosigners = [
-        {
-            "institution": members[c.public_key].institution,
-            "role": ROLES[members[c.public_key].role],
-            "cosigned_at_ms": c.cosigned_at_ms,
-        }
-        for c in checkpoint.cosignatures
-    ]
-    return {"header_hash": domain("cairn v1 header", checkpoint.header).hex(), "cosigners": cosigners}
-
-
-def to_value(receipt: Message, claim: Any) -> bytes | None:
-    """The bytes of a value of the map, which HTTP shows as its message or as hex digits."""
-    if claim is None:
-        return None
-    if isinstance(claim, str):
-        return to_bytes("bytes", claim, "value", is_http=True)
-    name = "MemberSet" if receipt.namespace == "members" and receipt.key else NAMESPACES[receipt.namespace]
-    agree("value", name)
-    return to_message(str(name), claim, "value", is_http=True)
-
-
 def check_entry(entry: Message, claims: Facts, receipt: Message, unproven: set[str]) -> None:
     """Compares the response of GetEntry with the receipt. The body is verified later, with the receipt."""
     signed, header = entry.entry, decode("Header", receipt.checkpoint.header)
@@ -114,5 +66,5 @@ def check_entry(entry: Message, claims: Facts, receipt: Message, unproven: set[s
     for write, value, shown in zip(writes, signed.values, facts.get("writes") or []):
         agree("entry.entry.values", blake3(value) == write.commitment if value else write.restricted)
         if content := cairn_kv.decode_body("NamedValue", value):
-            shown |= {"name": content.name, "value": content.value.hex(), "text": cairn_kv.as_text(content.value)}
+            shown |= cairn_kv.content_facts(content, write.deleted)
     compare("entry.", claims, facts, unproven)

@@ -215,6 +215,9 @@ def find_facts(file: Message, chain_id: bytes, trace: Trace, saved: Message | No
     held, certified = check(file, chain_id, trace, saved)
     facts: Facts = {"kind": "checkpoint", **cairn_facts.of_any(certified, cairn_facts.NEVER_SHOWN)}
     if held is None:
+        header = certified.header
+        facts["certificate"] |= {name: getattr(header, name).hex() for name in ("log_root", "map_root")}
+        facts["certificate"]["timestamp_ms"] = header.timestamp_ms
         return facts
     return facts | {"kind": "consistency", "extends": True, "held": cairn_facts.of_any(held, ())["certificate"]}
 

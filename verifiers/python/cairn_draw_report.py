@@ -12,9 +12,11 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import cairn_facts
+import cairn_record_responses
 from cairn_applicant import clauses, count, listed, name, number, period, tell_influence, tell_lottery, tell_others
 from cairn_draw import Attempt, repeat
 from cairn_facts import Facts
+from cairn_json import is_json
 from cairn_ledger import Trace, warnings
 from cairn_lottery import CERTIFIED, COMPLETE, VOIDED, find_beacon
 from cairn_messages import STAGES, InvalidProof, Message, format_time, visible
@@ -22,6 +24,7 @@ from cairn_record import MAX_RECORD_BYTES, Record, open_record
 from cairn_seed import round_time
 
 NOT_DRAWN = 3  # the exit status for a valid record without a result
+MISSING_PART = "The file may lack a part. It needs every response of GetLotteryRecord, from start_leaf 0 on."
 #: What the members checked before they certified the state, and this program does not check again.
 NOT_CHECKED = {
     "registrations": "that the offices had their roles and keys at the time, that contributors which are no members "
@@ -39,11 +42,19 @@ NOT_CHECKED = {
 
 def run(path: Path, chain_id: bytes, as_json: bool, trace: Trace) -> int:
     """Print the result, and return the exit status."""
+    is_joined = False
     try:
-        record = open_record(read_record(path), chain_id)
+        content = read_record(path)
+        if is_json(content[:1024]):
+            content = cairn_record_responses.join(content)
+            is_joined = True
+        record = open_record(content, chain_id)
         attempt = repeat(record, trace)
     except InvalidProof as error:
         print(f"Not a valid record of a draw: {error}", file=sys.stderr)
+        if is_joined:
+            # A response does not say where it starts, so only the missing entries show a gap.
+            print(MISSING_PART, file=sys.stderr)
         return 1
     facts = find_facts(record, attempt)
     print(json.dumps(facts, indent=2) if as_json else "\n".join(tell(record, attempt, facts)))

@@ -8,6 +8,7 @@ from __future__ import annotations
 import base64
 import json
 import re
+from collections.abc import Iterator
 from typing import Any, NamedTuple
 
 import cairn_fields
@@ -87,6 +88,20 @@ def check_size(source: str) -> None:
 
 def read_objects(text: bytes) -> list[dict[str, Any]]:
     """The JSON objects in the text, which has nothing else, with their keys in snake_case."""
+    source = to_text(text)
+    check_size(source)
+    return list(split_objects(source, MAX_RESPONSES))
+
+
+def to_text(text: bytes) -> str:
+    try:
+        return text.decode(encoding_of(text))
+    except ValueError as error:
+        raise InvalidProof(f"the JSON is damaged: {error}") from None
+
+
+def split_objects(source: str, max_count: int, max_length: int | None = None) -> Iterator[dict[str, Any]]:
+    """Parses one object at a time. An object of more than `max_length` characters counts as cut off."""
 
     def with_snake_case(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
         need(all(len(key) <= 1_000 for key, _ in pairs), "the name of a field is too long")
@@ -96,24 +111,24 @@ def read_objects(text: bytes) -> list[dict[str, Any]]:
 
     # 21 digits are out of every range, and converting many more would take long.
     decoder = json.JSONDecoder(object_pairs_hook=with_snake_case, parse_int=lambda digits: int(digits[:21]))
-    objects: list[dict[str, Any]] = []
-    try:
-        source, position = text.decode(encoding_of(text)), 0
-        check_size(source)
-        # Files that were joined can each have a byte order mark.
-        while start := re.compile(r"[^\s\ufeff]").search(source, position):
-            reason = (
-                "the file has text after a response, such as a mail's signature. Nothing proves that text: remove it"
-            )
-            need(start[0] == "{", reason)
-            need(len(objects) < MAX_RESPONSES, f"the file has more than {MAX_RESPONSES:,} responses")
-            value, position = decoder.raw_decode(source, start.start())
-            objects.append(value)
-    except ValueError as error:
-        raise InvalidProof(f"the JSON is damaged: {error}") from None
-    except RecursionError:
-        raise InvalidProof("the JSON is nested too deeply") from None
-    return objects
+    position = count = 0
+    # Files that were joined can each have a byte order mark.
+    while start := re.compile(r"[^\s\ufeff]").search(source, position):
+        reason = "the file has text after a response, such as a mail's signature. Nothing proves that text: remove it"
+        need(start[0] == "{", reason)
+        need(count < max_count, f"the file has more than {max_count:,} responses")
+        try:
+            if max_length is None:
+                value, position = decoder.raw_decode(source, start.start())
+            else:
+                value, length = decoder.raw_decode(source[start.start() : start.start() + max_length])
+                position = start.start() + length
+        except ValueError as error:
+            raise InvalidProof(f"the JSON is damaged: {error}") from None
+        except RecursionError:
+            raise InvalidProof("the JSON is nested too deeply") from None
+        count += 1
+        yield value
 
 
 # --- From objects to messages ------------------------------------------------
@@ -138,7 +153,12 @@ def find_body(envelope: Any) -> str:
     kind = envelope.get("kind") if isinstance(envelope, dict) else None
     if kind not in [word(name) for name in ENUMS["EntryKind"]]:
         return ""
-    return BODIES.get(str(kind), str(kind).title().replace("-", ""))
+    return body_of(str(kind))
+
+
+def body_of(kind: str) -> str:
+    """The message that is the body of a kind such as "batch-result"."""
+    return BODIES.get(kind, kind.title().replace("-", ""))
 
 
 def to_field(field: Field, value: Any, where: str, is_http: bool) -> Any:

@@ -5,7 +5,6 @@ It follows "Verifying the proof of a name" in section 12 of the page "Formats".
 
 from __future__ import annotations
 
-import json
 import re
 from collections.abc import Iterator
 from typing import NamedTuple
@@ -13,8 +12,9 @@ from typing import NamedTuple
 import cairn_facts
 from cairn_crypto import blake3, domain, domain_parts
 from cairn_facts import Facts
-from cairn_ledger import Certified, Trace, certify, check_signed, is_in_tree, read_map, warnings
+from cairn_ledger import Certified, Trace, certify, check_signed, is_in_map, is_in_tree, read_map, warnings
 from cairn_messages import HIDDEN, InvalidProof, Message, decode, format_time, require, visible
+from cairn_show import quoted
 
 NAMED_VALUE, TRANSACTION = REGISTER_KINDS = 21, 22  # values of EntryKind
 PUBLIC = 1  # a value of Visibility
@@ -26,9 +26,15 @@ MAY_BE_REPLACED = "this value may no longer hold: a later version, such as a rev
 class Version(NamedTuple):
     state: Message
     envelope: Message
-    content: str  # present, withheld or erased
+    content: str  # present, withheld, erased or deleted
     value: bytes | None = None
     erased_at_leaf: int | None = None
+    reason: str | None = None  # of a deletion. None if it is withheld or erased
+
+    @property
+    def is_lacking(self) -> bool:
+        """Whether the value, or the reason of a deletion, is withheld or erased."""
+        return self.value is None and self.reason is None
 
     @property
     def is_public(self) -> bool:
@@ -48,6 +54,7 @@ class Named(NamedTuple):
     certified: Certified  # of the first page
     author_revoked: bool = False
     approver: Approver | None = None
+    is_latest: bool = True  # whether the newest of the versions is the name's latest
 
     @property
     def has_all_versions(self) -> bool:
@@ -60,7 +67,8 @@ def hash_name(author: bytes, name: str) -> bytes:
 
 def hash_write(name_hash: bytes, write: Message) -> bytes:
     """The leaf in a transaction's tree, of a Write or of the KvState that it has made."""
-    return blake3(b"\0" + name_hash + write.version.to_bytes(8, "big") + write.commitment + bytes([write.restricted]))
+    flags = bytes([write.restricted | write.deleted << 1])
+    return blake3(b"\0" + name_hash + write.version.to_bytes(8, "big") + write.commitment + flags)
 
 
 def is_restricted(state: Message, envelope: Message) -> bool:
@@ -68,19 +76,25 @@ def is_restricted(state: Message, envelope: Message) -> bool:
 
 
 def check(file: Message, chain_id: bytes, trace: Trace) -> Named:
-    """Steps 1, 2, 4 and 9."""
-    proof = file.kv
+    return check_versions(file.genesis, file.kv, chain_id, trace, may_be_earlier=False)
+
+
+def check_versions(genesis: bytes, proof: Message, chain_id: bytes, trace: Trace, *, may_be_earlier: bool) -> Named:
+    """Steps 1, 2, 4 and 9. Only a proof of past values may begin with an earlier version than the latest."""
     require(proof.pages, "12", "the proof has no page")
     require(len(proof.author) == 32, "12", "the author does not have 32 bytes")
     is_plain = proof.name == proof.name.strip() and not re.search(f"[{HIDDEN}]", proof.name)
     require(is_plain and 1 <= len(proof.name.encode()) <= 200, "12", "the name is not valid")
-    certificates = [certify(file.genesis, p.epoch_changes, p.checkpoint, chain_id, trace) for p in proof.pages]
+    certificates = [certify(genesis, p.epoch_changes, p.checkpoint, chain_id, trace) for p in proof.pages]
     root, name_hash = certificates[0].header.map_root, hash_name(proof.author, proof.name)
     trace("name hash", name_hash)
     author = read_map(root, "author", proof.author, proof.author_proof, "12", trace)
     registered = decode("Author", author) if author else None
     approver = check_approver(root, registered, proof.approver_proof, trace)
-    latest = read_map(root, "kv", name_hash, proof.latest, "12", trace)
+    newest = proof.pages[0].versions[:1]
+    is_latest = not (may_be_earlier and newest) or is_in_map(root, "kv", name_hash, proof.latest)
+    key = name_hash if is_latest else name_hash + newest[0].state.version.to_bytes(8, "big")
+    latest = read_map(root, "kv", key, proof.latest, "12", trace)
     if latest:
         require(all(page.versions for page in proof.pages), "12", "a page has no version")
     else:
@@ -108,8 +122,8 @@ def check(file: Message, chain_id: bytes, trace: Trace) -> Named:
         detect_only=any(c.detect_only for c in certificates), restarted=any(c.restarted for c in certificates)
     )
     if not registered:
-        return Named(None, versions, first)
-    return Named(registered.name, versions, first, author_revoked=not registered.public_key, approver=approver)
+        return Named(None, versions, first, is_latest=is_latest)
+    return Named(registered.name, versions, first, not registered.public_key, approver, is_latest)
 
 
 def check_approver(root: bytes, author: Message | None, proof: Message | None, trace: Trace) -> Approver | None:
@@ -146,6 +160,7 @@ def find_encoded_value(version: Message, envelope: Message, name_hash: bytes, tr
         is_about_name = (envelope.kind, envelope.subject) == (NAMED_VALUE, name_hash)
         require(is_about_name, "12", f"{which} is no value of this name")
         require(envelope.body_hash == state.commitment, "12", f"{which} has another entry")
+        require(not state.deleted, "12", f"{which} is a deletion, but is in no transaction")
         require(not version.path and not version.value, "12", f"{which} has parts of a transaction")
         return bytes(version.entry.body)
     require(envelope.kind == TRANSACTION and state.count <= MAX_WRITES, "12", f"{which} is in no transaction")
@@ -168,6 +183,8 @@ def check_version(version: Message, page: Message, header: Message, name_hash: b
     if encoded:
         named_value = decode("NamedValue", encoded)
         require(named_value.version == state.version, "12", f"{which} has the value of another version")
+        if state.deleted:
+            return Version(state, envelope, "deleted", reason=named_value.reason)
         return Version(state, envelope, "present", named_value.value)
     require(is_restricted(state, envelope), "12", f"{which} is public, but its value is missing")
     erasure_key = state.entry_id + (state.position.to_bytes(2, "big") if state.count else b"")
@@ -176,9 +193,8 @@ def check_version(version: Message, page: Message, header: Message, name_hash: b
     erasures = [decode("ErasedState", by_id)] if by_id else []
     kinds = decode("ErasedKinds", by_kind or b"").kinds
     erasures += [erased for erased in kinds if erased.kind == NAMED_VALUE and erased.tree_size > state.leaf_index]
-    if erasures:
-        return Version(state, envelope, "erased", erased_at_leaf=erasures[0].leaf_index)
-    return Version(state, envelope, "withheld")
+    content = "deleted" if state.deleted else "erased" if erasures else "withheld"
+    return Version(state, envelope, content, erased_at_leaf=erasures[0].leaf_index if erasures else None)
 
 
 # --- In words ----------------------------------------------------------------
@@ -189,7 +205,7 @@ def explain(file: Message, chain_id: bytes, trace: Trace) -> Iterator[str]:
     return tell(file.kv, check(file, chain_id, trace))
 
 
-def tell(proof: Message, named: Named) -> Iterator[str]:
+def tell_author(proof: Message, named: Named) -> Iterator[str]:
     if named.author_name is None:
         yield f"No author has the id {proof.author.hex()}, so this proof says nothing about any register."
     else:
@@ -199,7 +215,16 @@ def tell(proof: Message, named: Named) -> Iterator[str]:
     if named.approver:
         approver = f"{named.approver.id.hex()}, {quoted(named.approver.name)}"
         yield f"Each of its versions needs the approval of the author {approver}."
-    has = f"the latest version is {named.versions[0].state.version}" if named.versions else "there is no value"
+
+
+def tell(proof: Message, named: Named) -> Iterator[str]:
+    yield from tell_author(proof, named)
+    if not named.versions:
+        has = "there is no value"
+    elif named.versions[0].content == "deleted":
+        has = f"there is no value: version {named.versions[0].state.version} has DELETED the name"
+    else:
+        has = f"the latest version is {named.versions[0].state.version}"
     yield f"Under its name {quoted(proof.name)}, {has}."
     for version in named.versions:
         yield from tell_version(version)
@@ -216,16 +241,17 @@ def tell(proof: Message, named: Named) -> Iterator[str]:
 
 
 def tell_version(version: Version) -> Iterator[str]:
-    state, text = version.state, as_text(version.value)
+    state = version.state
     recorded = f"leaf {state.leaf_index} of the ledger's log, with the ledger time {format_time(state.timestamp_ms)}"
     yield f"Version {state.version} is {recorded}, signed by the key {version.envelope.author.hex()}."
     if state.count:
         yield f"  It is at position {state.position} of a transaction, whose number of writes is {state.count}."
     if state.approved_by:
         yield f"  The approver co-signed it with the key {state.approved_by.hex()}."
-    if version.value is not None:
-        shown = f"the bytes {version.value.hex()}" if text is None else f"the text {quoted(text)}"
-        yield f"  Its {'public' if version.is_public else 'restricted'} value is {shown}."
+    if version.content == "deleted":
+        yield f"  It deletes the name. {tell_reason(version)}"
+    elif version.value is not None:
+        yield f"  Its {'public' if version.is_public else 'restricted'} value is {tell_value(version.value)}."
     elif version.content == "erased":
         yield f"  Its value was erased by leaf {version.erased_at_leaf}."
     else:
@@ -233,9 +259,17 @@ def tell_version(version: Version) -> Iterator[str]:
     yield f"  Its commitment is {state.commitment.hex()}."
 
 
-def quoted(text: str) -> str:
-    """Text of others, which cannot end its own quotation."""
-    return json.dumps(visible(text), ensure_ascii=False)
+def tell_value(value: bytes) -> str:
+    text = as_text(value)
+    return f"the bytes {value.hex()}" if text is None else f"the text {quoted(text)}"
+
+
+def tell_reason(deletion: Version) -> str:
+    if deletion.erased_at_leaf is not None:
+        return f"Any reason was erased by leaf {deletion.erased_at_leaf}."
+    if deletion.reason is None:
+        return "Any reason is withheld."
+    return f"The reason is {quoted(deletion.reason)}." if deletion.reason else "The author gave no reason."
 
 
 def as_text(value: bytes | None) -> str | None:
@@ -252,29 +286,35 @@ def find_facts(file: Message, chain_id: bytes, trace: Trace) -> Facts:
     """The same with the keys of `cairn proof verify -o json`: the oldest version first, and the latest again on top."""
     named = check(file, chain_id, trace)
     versions = [version_facts(version) for version in reversed(named.versions)]
-    names = "value text is_public commitment entry_id leaf_index position timestamp_ms signed_by approved_by"
     # Under an id that is nobody's, every name would be absent.
-    absent = {
-        "version": 0,
-        "state": "no-author" if named.author_name is None else "absent",
-        "erased_at_leaf": None,
-        **dict.fromkeys(names.split()),
-    }
-    lacks_value = any(version.value is None for version in named.versions)
+    absent = no_version_facts("no-author" if named.author_name is None else "absent")
+    lacks_value = any(version.is_lacking for version in named.versions)
     limits = cairn_facts.limits({"value": lacks_value, "earlier-versions": not named.has_all_versions})
     return {
         "kind": "kv",
-        "author": file.kv.author.hex(),
-        "author_name": named.author_name,
-        "author_revoked": named.author_revoked,
-        "approver": named.approver.id.hex() if named.approver else None,
-        "approver_name": named.approver.name if named.approver else None,
-        "name": file.kv.name,
+        **name_facts(file.kv, named),
         "versions": versions,
         "has_all_versions": named.has_all_versions,
         **(versions[-1] if versions else absent),
         **cairn_facts.of_any(named.certified, limits),
     }
+
+
+def name_facts(proof: Message, named: Named) -> Facts:
+    return {
+        "author": proof.author.hex(),
+        "author_name": named.author_name,
+        "author_revoked": named.author_revoked,
+        "approver": named.approver.id.hex() if named.approver else None,
+        "approver_name": named.approver.name if named.approver else None,
+        "name": proof.name,
+    }
+
+
+def no_version_facts(state: str) -> Facts:
+    """The keys of `version_facts` where there is no version."""
+    names = "value text is_public commitment entry_id leaf_index position timestamp_ms signed_by approved_by"
+    return {"version": 0, "state": state, **dict.fromkeys([*names.split(), "erased_at_leaf", "reason"])}
 
 
 def version_facts(version: Version) -> Facts:
@@ -293,6 +333,7 @@ def version_facts(version: Version) -> Facts:
         "signed_by": version.envelope.author.hex(),
         "approved_by": state.approved_by.hex() or None,
         "erased_at_leaf": version.erased_at_leaf,
+        "reason": version.reason or None,
     }
 
 
@@ -308,6 +349,8 @@ def entry_facts(envelope: Message, body: bytes) -> Facts:
         "position": None,
         "is_public": envelope.visibility == PUBLIC,
         "value": put and put.value.hex(),
+        "is_deletion": False,
+        "reason": None,
     }
     return {"named_value": standing | content, "writes": [write | content]}
 
@@ -323,10 +366,18 @@ def transaction_writes(body: bytes) -> list[Facts] | None:
             "position": position,
             "version": write.version,
             "is_public": not write.restricted,
-            **dict.fromkeys(("name", "value", "text")),
+            "is_deletion": bool(write.deleted),
+            **dict.fromkeys(("name", "value", "text", "reason")),
         }
         for position, write in enumerate(transaction.writes)
     ]
+
+
+def content_facts(content: Message, is_deletion: bool) -> Facts:
+    """What the NamedValue of a write adds to the facts of the write."""
+    if is_deletion:
+        return {"name": content.name, "reason": content.reason or None}
+    return {"name": content.name, "value": content.value.hex(), "text": as_text(content.value)}
 
 
 def decode_body(name: str, body: bytes) -> Message | None:

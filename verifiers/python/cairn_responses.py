@@ -10,17 +10,19 @@ import functools
 from typing import Any, NamedTuple
 
 import cairn_acts
+import cairn_author_entries
 import cairn_claims
 from cairn_claims import agree
 from cairn_crypto import domain
 from cairn_facts import Facts
 from cairn_json import MESSAGES, encode, need, quoted, read_objects, to_field
 from cairn_ledger import MAX_GENESIS_BYTES, hash_leaf, is_in_tree, sha256
-from cairn_messages import IncompleteProof, Message, decode, open_file
+from cairn_messages import PROOFS, IncompleteProof, Message, decode, open_file
 
 CALLS_WITH_PROOFS = (
-    "GetReceipt for an entry, GetValue or ListVersions for a name, GetStatus for a health code, GetLottery or "
-    "GetApplicantProof for a lottery, GetMapProof for another value, or GetConsistencyReceipt for an earlier checkpoint"
+    "GetReceipt for an entry, GetValue, GetPastValue or ListVersions for a name, ListAuthorEntries for an author, "
+    "GetStatus for a health code, GetLottery or GetApplicantProof for a lottery, GetMapProof for another value, or "
+    "GetConsistencyReceipt for an earlier checkpoint"
 )
 #: The fields that hold a proof. Over HTTP, they hold the text of a proof file.
 PROOF_FIELDS = ("receipt", "proof", "log")
@@ -29,7 +31,7 @@ MISSING_CALLS = {
     **dict.fromkeys(
         ("status", "entries", "leaf_indexes", "block", "proofs.0.parent_hash"), "GetReceipt for each entry"
     ),
-    **dict.fromkeys(("name_hashes", "bodies", "page"), "GetValue for each name"),
+    **dict.fromkeys(("name_hashes", "names", "bodies", "page"), "GetValue for each name"),
     "codes": "GetStatus for each health code",
     "proofs": "GetStatus for each health code, or GetValue for each name",
     "lotteries": "GetLottery for each lottery",
@@ -38,11 +40,12 @@ MISSING_CALLS = {
     "equivocations": "cairn audit evidence, which writes equivocations to a file that can be verified",
     **dict.fromkeys(("records", "pairs"), "GetMapProof for each value"),
     "leaf_hashes": "GetReceipt for each entry",
+    "record": "GetLotteryRecord for each part, and pass a file, not a pipe, that begins with these responses",
 }
 #: Where grpcurl prints Base64, HTTP has the fields of the message.
 DECODED = (
     "genesis", "checkpoint.header", "entry.entry.envelope", "epoch_changes.0.checkpoint.header",
-    "page.checkpoint.header",
+    "page.checkpoint.header", "pages.0.entries.0.envelope",
 )  # fmt: skip
 MAX_ADDED_BYTES = 16 << 20  # of changes of members, of which each page of a name gets its own copy
 
@@ -56,8 +59,6 @@ class Saved(NamedTuple):
     claims: Facts
     claimed: Message
     unproven: set[str]
-    #: The encoded range in the response of ListOrders, which is in the proven log.
-    acts: bytes | None
 
 
 class Response:
@@ -107,10 +108,12 @@ class Reader:
         self.paths: list[tuple[Message, Message | None]] = []
         self.checkpoints: list[tuple[Message, Message | None]] = []
         self.later_pages: list[Message] = []
+        #: The pages and the next_before_page in each response of ListAuthorEntries but the first.
+        self.later_entries: list[tuple[list[Message], int]] = []
+        self.next_before_page = 0  # in the first one
         #: Each has fields of a ProofFile.
         self.proofs: list[dict[str, Any]] = []
         self.claims: Facts = {}
-        self.acts: bytes | None = None
         self.unproven: set[str] = set()
 
     def add(self, response: Response) -> None:
@@ -126,6 +129,7 @@ class Reader:
 
     def read_proof(self, response: Response) -> dict[str, Any] | None:
         """The proof, if this is the response of a call that returns one."""
+        is_of_orders = response.has("log")
         file = response.take_file()
         proof = {name: value for name, value in vars(file).items() if value} if file else {}
         if file:
@@ -142,15 +146,22 @@ class Reader:
             agree("checkpoint", response.take(call, "checkpoint") in (None, receipt.checkpoint.raw))
             self.geneses += filter(None, [response.take(call, "genesis")])
         elif "map_receipt" in proof or response.has("receipt.proof") or response.has("log.proof"):
-            call, name = ("ListOrders", "log") if response.has("log") else ("GetMapProof", "receipt")
+            call, name = ("ListOrders", "log") if is_of_orders else ("GetMapProof", "receipt")
             receipt = complete("map_receipt", call, name)
             check_repeated_value(response, receipt)
-            self.read_acts(response, receipt)
+            if is_of_orders:
+                read_acts(response, receipt, proof)
             self.read_history(response, receipt, proof)
         elif "receipt" in proof or response.has("receipt.envelope"):
             complete("receipt", "GetReceipt", "receipt")
         elif "applicant" in proof or response.has("proof.lottery_id"):
             complete("applicant", "GetApplicantProof", "proof")
+        elif "past" in proof or response.has("proof.versions"):
+            complete("past", "GetPastValue", "proof")
+        elif "author_entries" in proof or response.has("proof.newest"):
+            complete("author_entries", "ListAuthorEntries", "proof")
+            agree("pages", not response.take("ListAuthorEntries", "pages"))
+            self.next_before_page = response.take("ListAuthorEntries", "next_before_page") or 0
         elif "kv" in proof or response.has("proof.pages"):
             pages = complete("kv", "ListVersions", "proof").pages
             need(pages, "the proof has no page")
@@ -159,14 +170,6 @@ class Reader:
                 "next_from_version", response.take("ListVersions", "next_from_version") in (None, find_next(pages[-1]))
             )
         return proof
-
-    def read_acts(self, response: Response, receipt: Message) -> None:
-        if "range" in response.fields:
-            self.acts = response.take("ListOrders", "range")
-            log = receipt.proof.value
-            is_in_log = self.acts is None or cairn_acts.is_in_acts(log, self.acts)
-            agree("range", receipt.namespace == "acts of" and is_in_log)
-            agree("is_authority", not log or response.at("is_authority") is not False)
 
     def read_history(self, response: Response, receipt: Message, proof: dict[str, Any]) -> None:
         """A proof has all earlier states of a code or none, so those of one page among several are unproven."""
@@ -208,6 +211,11 @@ class Reader:
             page = response.take_message("ListVersions", "page")
             agree("next_from_version", (response.take("ListVersions", "next_from_version") or 0) == find_next(page))
             self.later_pages.append(page)
+        elif response.has("pages.0"):
+            call = "ListAuthorEntries"
+            agree("proof", response.fields.pop("proof", None) is None)
+            pages = [decode("AuthorEntriesPage", page) for page in response.take(call, "pages")]
+            self.later_entries.append((pages, response.take(call, "next_before_page") or 0))
         elif response.has("checkpoint") and response.fields.keys() <= {"checkpoint", "consistency"}:
             call = "GetCheckpoint"
             self.checkpoints.append(
@@ -239,6 +247,10 @@ class Reader:
             raise IncompleteProof(
                 "a later page alone has no proof: append the response of ListVersions without from_version"
             )
+        elif self.later_entries:
+            raise IncompleteProof(
+                "later pages alone have no proof: append the response of ListAuthorEntries without before_page"
+            )
         else:
             raise IncompleteProof(
                 f"the file has only the genesis or changes of members, and no complete proof: call {CALLS_WITH_PROOFS}"
@@ -248,7 +260,22 @@ class Reader:
             cairn_claims.check_entry(entry, claims, proof["receipt"], self.unproven)
             agree("entry.entry.body", entry.entry.body in (b"", proof.setdefault("body", entry.entry.body)))
         agree("page", "kv" in proof or not self.later_pages)
+        agree("pages", "author_entries" in proof or not self.later_entries)
+        if "author_entries" in proof:
+            self.append_entries(proof["author_entries"])
         return proof
+
+    def append_entries(self, proof: Message) -> None:
+        """Appends the pages in the later responses of ListAuthorEntries to the proof in the first response."""
+        next_page = 0
+        for pages, stated in [([], self.next_before_page), *self.later_entries]:
+            proof.pages += pages
+            is_complete = not proof.pages or cairn_author_entries.reaches_back(proof.pages[-1], proof.from_ms)
+            next_page = 0 if is_complete else cairn_author_entries.page_number(proof.pages[-1].page)
+            agree("next_before_page", stated == next_page)
+        if next_page:
+            advice = f'append the response of ListAuthorEntries with {{"before_page": {next_page}}}'
+            raise IncompleteProof(f"the list is not complete: {advice}")
 
     def make_receipt(self, other: tuple[Message, Message | None] | None) -> Message:
         """A Receipt of GetInclusionProof's response, under the checkpoint that its path leads to."""
@@ -305,6 +332,16 @@ def find_next(page: Message) -> int:
     return max(int(page.versions[-1].state.version) - 1, 0) if page.versions else 0
 
 
+def read_acts(response: Response, receipt: Message, proof: dict[str, Any]) -> None:
+    """Adds the range in the response of ListOrders to the proof. Only the range of an empty log may be missing."""
+    log = receipt.proof.value
+    acts = decode("ActRange", response.take("ListOrders", "range") or b"")
+    need(acts.raw or not log, "the list is not complete: the response of ListOrders lacks its range of acts")
+    agree("range", receipt.namespace == cairn_acts.NAMESPACE and cairn_acts.is_in_log(log, acts))
+    agree("range", proof.setdefault("acts", acts) == acts)
+    agree("is_authority", not log or response.at("is_authority") is not False)
+
+
 def check_repeated_value(response: Response, receipt: Message) -> None:
     """Most responses with a map receipt repeat the proven value, or add to it."""
     value = receipt.proof.value
@@ -327,29 +364,36 @@ def read(text: bytes) -> Reader:
 
 def parts_of(proof: dict[str, Any]) -> list[Message]:
     """The parts of a ProofFile that have a checkpoint: the proof, or the pages of a name."""
-    if proof.get("kv"):
-        return list(proof["kv"].pages)
-    return [proof[kind] for kind in ("receipt", "map_receipt", "applicant", "consistency") if proof.get(kind)]
+    versions = proof["past"].versions if proof.get("past") else proof.get("kv")
+    return list(versions.pages) if versions else [proof[kind] for kind in PROOFS if proof.get(kind)]
 
 
 def open_responses(text: bytes) -> Saved:
-    """The proof that the responses in a file make. They can be in any order, except for the pages of a name."""
+    """The proof that the responses in a file make. They can be in any order, except for later pages."""
     reader = read(text)
     proof = reader.join()
     if not reader.geneses:
         raise IncompleteProof("this response can only be verified with the genesis: append the response of GetGenesis")
     agree("genesis", len(set(reader.geneses)) == 1)
-    reader.add_changes(parts_of(proof) + reader.later_pages)
+    parts = parts_of(proof)
+    need(parts, "the proof has no page")
+    reader.add_changes(parts + reader.later_pages)
+
+    def encode_versions(versions: Message, later_pages: list[Message]) -> bytes:
+        pages = [encode("KvPage", vars(page)) for page in versions.pages + later_pages]
+        return encode("KvProof", vars(versions) | {"pages": pages})
 
     def make_file(later_pages: list[Message]) -> Message:
         fields = proof | {"genesis": reader.geneses[0]}
-        for kind in ("receipt", "map_receipt", "applicant", "consistency"):
+        for kind in ("receipt", "map_receipt", "applicant", "consistency", "author_entries"):
             if kind in proof:
                 fields[kind] = encode(MESSAGES["ProofFile"][kind].type, vars(proof[kind]))
         if "kv" in proof:
-            pages = [encode("KvPage", vars(page)) for page in proof["kv"].pages + later_pages]
-            fields["kv"] = encode("KvProof", vars(proof["kv"]) | {"pages": pages})
+            fields["kv"] = encode_versions(proof["kv"], later_pages)
+        if "past" in proof:
+            versions = encode_versions(proof["past"].versions, [])
+            fields["past"] = encode("PastProof", vars(proof["past"]) | {"versions": versions})
         return decode("ProofFile", encode("ProofFile", fields))
 
     file = make_file(reader.later_pages)
-    return Saved(file, reader.claims, make_file([]) if reader.later_pages else file, reader.unproven, reader.acts)
+    return Saved(file, reader.claims, make_file([]) if reader.later_pages else file, reader.unproven)

@@ -1,11 +1,10 @@
-"""Tests the options that say what the user expects of a proof, and the report on an authority's acts."""
+"""Tests the options that say what the user expects of a proof."""
 
 from __future__ import annotations
 
 import argparse
 import contextlib
 import io
-import json
 import tempfile
 import unittest
 from pathlib import Path
@@ -16,16 +15,16 @@ import cairn_kv
 import cairn_verify
 import test_cairn_kv
 from test_cairn_kv import LATEST, PUBLISHED
-from test_support import VECTORS, build, vectors
+from test_support import VECTORS, build
 
 
-def run(content: bytes, chain_id: str, *options: str) -> tuple[object, str]:
+def run(content: bytes, chain_id: str, *options: str, with_errors: bool = False) -> tuple[object, str]:
     """The exit code and the standard output of the verifier."""
     out = io.StringIO()
     with (
         tempfile.TemporaryDirectory() as folder,
         contextlib.redirect_stdout(out),
-        contextlib.redirect_stderr(io.StringIO()),
+        contextlib.redirect_stderr(out if with_errors else io.StringIO()),
     ):
         path = Path(folder) / "proof"
         path.write_bytes(content)
@@ -60,7 +59,7 @@ class ExpectedTest(unittest.TestCase):
 
     def test_an_option_that_cannot_apply_to_a_receipt_is_a_mistake(self) -> None:
         receipt = (VECTORS / "receipt.proof").read_bytes()
-        for options in (["--max-age", "60"], ["--name", "licence/17"]):
+        for options in (["--max-age", "60"], ["--name", "licence/17"], ["--at", "2026-06-01"]):
             self.assertEqual(run(receipt, PUBLISHED["chain_id"], *options)[0], 2)
 
     def test_a_revoked_author_needs_an_option(self) -> None:
@@ -72,14 +71,9 @@ class ExpectedTest(unittest.TestCase):
             cairn_expected.check_register(facts, parser.parse_args([]))
         cairn_expected.check_register(facts, parser.parse_args(["--allow-revoked"]))
 
-
-class ActsTest(unittest.TestCase):
-    def test_a_response_without_its_acts_is_not_complete(self) -> None:
-        published = vectors("responses.json")
-        genesis = published["responses"]["grpcurl LedgerService/GetGenesis"]
-        whole = published["responses"]["grpcurl CodeStatusService/ListOrders"]
-        for response, is_complete in ((whole, True), ({"log": whole["log"]}, False)):
-            content = (json.dumps(genesis) + json.dumps(response)).encode()
-            acts = json.loads(run(content, published["chain_id"], "--json")[1])["acts"]
-            self.assertEqual((acts["is_complete"], acts["total"]), (is_complete, len(whole["range"]["acts"])))
-            self.assertEqual("NOT complete" not in run(content, published["chain_id"])[1], is_complete)
+    def test_a_time_has_its_zone(self) -> None:
+        for text in ("2026-06-01T08:30:00.25+08:00", "2026-06-01 00:30:00.250 UTC", "1780273800250"):
+            self.assertEqual(cairn_expected.parse_time(text), 1_780_273_800_250, text)
+        for text in ("2026-06-01T08:30:00", "2026-13-01", "20260601", "1780273800", "1969-12-01T00:00:00Z"):
+            with self.subTest(text=text), self.assertRaises(argparse.ArgumentTypeError):
+                cairn_expected.parse_time(text)

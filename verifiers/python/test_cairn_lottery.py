@@ -29,7 +29,7 @@ HELD = {"promoted": 1, "struck": 2, "vacated": 3, "redeemed": 4, "renounced": 5}
 PUBLIC, PRIVATE = (build("BeaconChain", period_s=3, id=str(private), private=private) for private in (0, 1))
 PUBLIC_HASH, PRIVATE_HASH = (chain_hash(decode("BeaconChain", beacon)) for beacon in (PUBLIC, PRIVATE))
 GENESIS = Message(name="Test", authors=[], beacons=[decode("BeaconChain", beacon) for beacon in (PUBLIC, PRIVATE)])
-HEADER = Message(chain_id=CHAIN_ID, height=9, tree_size=30, epoch=0, timestamp_ms=DRAWN)
+HEADER = Message(raw=b"", chain_id=CHAIN_ID, height=9, tree_size=30, epoch=0, timestamp_ms=DRAWN)
 CERTIFIED = Certified(GENESIS, HEADER, DRAWN, DRAWN + 2 * DAY, ["Notary", "Institute"], False, False)
 
 

@@ -47,7 +47,7 @@ class PublishedTest(unittest.TestCase):
         meanings = {"present": issued, "absent_by_empty_subtree": never, "absent_by_other_leaf": never}
         self.assertEqual(set(self.receipts), set(meanings))
         for name, receipt in self.receipts.items():
-            has = f"the value {receipt['value']}" if receipt["value"] else "no value"
+            has = "a value" if receipt["value"] else "no value"
             pair = f'In the namespace "code" of the ledger\'s map, the key {receipt["key"]} has {has}.'
             with self.subTest(name=name):
                 told = self.tell(bytes.fromhex(receipt["bytes"]))
@@ -255,10 +255,12 @@ class WordsTest(unittest.TestCase):
         self.assertIsNone(known.facts("lottery", CODE)["other_lotteries"]["count"])
         self.assertNotIn("attempt", known.facts("lottery", UNKNOWN))
 
-    def test_other_namespaces_have_their_value_only(self) -> None:
-        told = ledger().tell("rules", b"")
-        self.assertEqual(told[0], 'In the namespace "rules" of the ledger\'s map, the key (empty) has the value 0804.')
-        self.assertIn("This was the latest state", told[1])
+    def test_other_namespaces_have_the_fields_of_their_value(self) -> None:
+        first, field, certificate, *_ = ledger().tell("rules", b"")
+        self.assertIn("the key (empty) has a value with these fields:", first)
+        self.assertEqual(field, "  rules_version = 4")
+        self.assertIn("This was the latest state", certificate)
+        self.assertIn("has the value 0804.", Ledger({("rewrite", b""): b"\x08\x04"}).tell("rewrite", b"")[0])
 
     def test_erased_kinds_are_told(self) -> None:
         kinds = [build("ErasedKind", kind=kind, through_height=9, tree_size=40, leaf_index=41) for kind in (32, 36)]

@@ -15,7 +15,7 @@ from typing import Any
 
 import cairn_verify
 from cairn_crypto import domain
-from cairn_messages import IncompleteProof, InvalidProof, Message, decode, open_file, walk
+from cairn_messages import IncompleteProof, InvalidProof, Message, decode, open_file, unpack, walk
 from test_support import ENUMS, MESSAGES, VECTORS, build, vectors
 
 FORMATS = vectors("formats.json")
@@ -33,8 +33,9 @@ def to_json(kind: str, value: Any) -> Any:
         names, printed = {field.number: name for name, field in MESSAGES[kind].items()}, {}
         for number, item in walk(value):
             field, key = MESSAGES[kind][names[number]], re.sub("_(.)", lambda m: m[1].upper(), names[number])
-            item = to_json(field.type, item)
-            printed[key] = [*printed.get(key, []), item] if field.is_repeated else item
+            is_packed = field.is_repeated and field.type not in (*MESSAGES, "bytes", "string")
+            items = [to_json(field.type, one) for one in (unpack(item, key) if is_packed else [item])]
+            printed[key] = [*printed.get(key, []), *items] if field.is_repeated else items[0]
         return printed
     if kind in ENUMS:
         return ENUMS[kind][value]
@@ -139,15 +140,21 @@ class AnswersTest(unittest.TestCase):
 class RealResponsesTest(unittest.TestCase):
     published = vectors("responses.json")
 
+    def cases(self) -> list[dict[str, Any]]:
+        """Also those of the later ledger, which have their own `published`."""
+        later = vectors("responses-11.json")
+        return [*self.published["cases"], *(case | {"published": later} for case in later["cases"])]
+
     def judge(self, case: dict[str, Any], response: Any = None) -> dict[str, Any]:
-        responses, chain_id = self.published["responses"], bytes.fromhex(self.published["chain_id"])
+        published = case.get("published", self.published)
+        responses, chain_id = published["responses"], bytes.fromhex(published["chain_id"])
         parts = [*(responses[name] for name in case["with"]), response or responses[case["response"]]]
         file, saved = cairn_verify.open_any("".join(map(json.dumps, parts)).encode())
         facts = cairn_verify.find_facts(file, chain_id, None, lambda *_: None, 0)
         return facts | {"unproven_fields": cairn_verify.find_unproven(saved, chain_id)}
 
     def test_every_response_verifies_or_names_the_missing_call(self) -> None:
-        for case in self.published["cases"]:
+        for case in self.cases():
             with self.subTest(response=case["response"]):
                 if "missing" in case:
                     with self.assertRaisesRegex(IncompleteProof, case["missing"]):
@@ -157,17 +164,22 @@ class RealResponsesTest(unittest.TestCase):
                     self.assertEqual((facts["kind"], facts["unproven_fields"]), (case["kind"], case["unproven_fields"]))
 
     def test_no_call_is_forgotten(self) -> None:
-        """A call needs a case for each client that can make it, unless it is the operator's or has no checkpoint."""
+        """A call needs a case for each client that can make it, unless it is the operator's or has no checkpoint.
+
+        The inbox has only drafts, which nothing proves.
+        """
 
         def has_checkpoint(message: str) -> bool:
             return message == "Checkpoint" or any(has_checkpoint(f.type) for f in MESSAGES.get(message, {}).values())
 
-        judged = {case["response"] for case in self.published["cases"]}
+        judged = {case["response"] for case in self.cases()}
         calls = 0
         for file in (VECTORS.parents[1] / "proto" / "cairn" / "v1").glob("*.proto"):
             for service, body in re.findall(r"(?ms)^service (\w+) {(.*?)^}", file.read_text(encoding="utf-8")):
                 for route, call, response in re.findall(r"(HTTP: .*\n)? *rpc (\w+).*\((?:stream )?(\w+)\);", body):
                     calls += 1
+                    if service == "InboxService":
+                        continue
                     if route:
                         self.assertIn(f"curl {service}/{call}", judged)
                     if route or (has_checkpoint(response) and service != "AdminService"):
@@ -190,7 +202,7 @@ class RealResponsesTest(unittest.TestCase):
             ("curl LotteryService/GetApplicantProof", "lottery.rows", 1),
             ("grpcurl LotteryService/GetLottery", "lottery.rules.title", "Another"),
             ("grpcurl CodeStatusService/GetStatus", "state.region", "elsewhere"),
-            ("grpcurl CodeStatusService/ListOrders", "range.acts", []),
+            ("grpcurl CodeStatusService/ListOrders", "range.firstIndex", "1"),
         ):
             [case] = [case for case in self.published["cases"] if case["response"] == name and "kind" in case]
             response = json.loads(json.dumps(self.published["responses"][name]))

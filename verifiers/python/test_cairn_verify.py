@@ -237,10 +237,11 @@ class CommandLineTest(unittest.TestCase):
 
     def test_a_huge_file_is_refused_without_being_read(self) -> None:
         with tempfile.TemporaryDirectory() as directory:
-            huge = Path(directory, "recording.mp4")
+            applicant, huge = Path(directory, "mine.proof"), Path(directory, "recording.mp4")
+            applicant.write_text(vectors("files.json")["applicant"][0]["given"]["file"], encoding="utf-8")
             with huge.open("wb") as file:
                 file.truncate(1 << 40)  # sparse, and more than any memory
-            for files in ([str(huge)], [str(RECEIPT), "--receipt", str(huge)]):
+            for files in ([str(huge)], [str(applicant), "--receipt", str(huge)]):
                 status, out, err = self.run_main(*files, "--chain-id", CHAIN_ID.hex())
                 self.assertEqual((status, out), (1, ""))
                 self.assertIn("recording.mp4 has more than 64 MiB", err)

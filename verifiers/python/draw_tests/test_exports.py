@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import base64
 import json
 import os
 import re
 import shlex
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -173,6 +175,24 @@ class ExportTest(ComparingTest):
         self.assertRegex(printed, "(?s)" + ".*".join(re.escape(part.strip()) for part in shown.split("…")))
         self.id = self.demo_id
         self.assertEqual(self.compare(self.export())["winners"], 40)
+
+    def test_the_guide_for_auditors_shows_the_seed_and_a_batch_and_repeats_the_draw(self) -> None:
+        page = (ROOT / "docs/audit/proofs.md").read_text(encoding="utf-8")
+        functions = "".join(re.findall(r"(?m)^(?:\w+\(\) {.*|call .* > genesis.json)\n", page))
+        with_curl, with_grpcurl = (
+            "".join(re.findall(r"(?s)```bash\n(.*?)```", part)) for part in page.split("## Verify proofs with grpcurl")
+        )
+        seed = self.cairn(f"lottery show {self.demo_id}")["value"]["seed"]
+        # Other tests open further lotteries, so the demo's need not be the first.
+        steps = re.sub(r"(?m)^lottery=.*", f"lottery={self.demo_id}", with_curl)
+        if shutil.which("grpcurl"):
+            in_base64 = base64.b64encode(bytes.fromhex(self.demo_id)).decode()
+            steps += re.sub(r"(?m)^lottery=.*", f"lottery={in_base64}", with_grpcurl)
+        else:
+            functions = re.sub(r"(?m)^call .*", "", functions)
+        printed = self.shell(f"SOURCES={shlex.quote(str(ROOT))} NODE=$CAIRN_NODE\n{functions}{steps}")
+        for sentence in (f"Its seed is {seed}.", "It publishes batch 0 of tier 0", "The draw was repeated"):
+            self.assertEqual(printed.count(sentence), steps.count("verify record.json"), printed)
 
     def test_a_beacon_alone_completes_the_seed(self) -> None:
         self.open(
