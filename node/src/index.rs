@@ -3,13 +3,17 @@
 //! It is a database of its own, so it is in no snapshot or backup. It follows the certified view in the
 //! background, so appends do not wait for it. Nothing else depends on it: after any error, or if it belongs to
 //! another history, it is deleted and built again.
+//!
+//! The public names of an author are indexed only after a request for them, and only until they have caught up. So
+//! requests can make the node read each entry once more, on this one thread, and the entries always come first.
 
+use std::collections::VecDeque;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use anyhow::ensure;
-use bytes::Buf as _;
+use bytes::{Buf as _, Bytes};
 use cairn_ledger::data::log::{self, TreeId};
 use cairn_ledger::data::state::StateError;
 use cairn_ledger::engine::index::{self, GROUP};
@@ -27,6 +31,8 @@ const MAX_UNINDEXED: u64 = 256 * GROUP;
 /// The end of the stored position, in an index that has the table of names. Release 0.1.4 does not keep that table up
 /// to date. It rebuilds an index with this mark, and this release rebuilds one without it.
 const LAYOUT: &[u8] = b"names";
+/// The most authors whose public names wait to be indexed. Readers ask again for further authors.
+const MAX_WAITING_AUTHORS: usize = 64;
 /// The pause of an index that has caught up, so that entries share a write.
 const PAUSE: Duration = Duration::from_millis(250);
 /// The pause after repeated errors, such as those of a full disk.
@@ -39,6 +45,8 @@ pub struct Index {
     chain_id: Hash,
     key: SigningKey,
     state: watch::Sender<State>,
+    /// The authors whose public names wait to be indexed. They take turns.
+    waiting: Mutex<VecDeque<Bytes>>,
 }
 
 #[derive(Clone)]
@@ -61,6 +69,7 @@ impl Index {
             chain_id,
             key,
             state: watch::Sender::new(State::Closed),
+            waiting: Mutex::default(),
         }
     }
 
@@ -90,6 +99,15 @@ impl Index {
             .ok()
     }
 
+    /// Has the public names of this author indexed, unless too many authors are waiting.
+    pub fn index_public_names(&self, author: &[u8]) {
+        let mut waiting = self.waiting();
+        if waiting.len() < MAX_WAITING_AUTHORS && waiting.iter().all(|other| other != author) {
+            // A copy, so that the request is not kept in memory.
+            waiting.push_back(Bytes::copy_from_slice(author));
+        }
+    }
+
     /// Keeps the index up to date.
     pub async fn follow(self: Arc<Self>, backend: Backend) {
         let mut after_error = PAUSE;
@@ -112,7 +130,7 @@ impl Index {
         }
     }
 
-    /// Indexes the next leaves. Returns whether more are waiting.
+    /// Indexes the next leaves, and then the next public names. Returns whether more are waiting.
     fn advance(&self, view: &View) -> anyhow::Result<bool> {
         let (size, state) = (
             view.checkpoint().header().tree_size,
@@ -133,21 +151,48 @@ impl Index {
         };
         let end = (indexed + BATCH).min(size / GROUP * GROUP);
         if end > indexed {
-            let root = log::root(view, &TreeId::LEDGER, end)?;
-            let position = [
-                &end.to_be_bytes()[..],
-                &view.checkpoint().header().epoch.to_be_bytes(),
-                &root.0,
-                LAYOUT,
-            ];
-            store.commit_block(&index::records(view, indexed..end)?, &position.concat())?;
+            store.commit_block(&index::records(view, indexed..end)?, &position(view, end)?)?;
             self.state.send_modify(|state| {
                 if let State::Open(_, indexed) = state {
                     *indexed = end;
                 }
             });
         }
-        Ok(end == indexed + BATCH)
+        Ok(end == indexed + BATCH || self.advance_public_names(&store, end.max(indexed), view)?)
+    }
+
+    /// Indexes the next public names of the author whose turn it is. Returns whether an author was waiting.
+    fn advance_public_names(
+        &self,
+        store: &StateStore,
+        indexed: u64,
+        view: &View,
+    ) -> anyhow::Result<bool> {
+        let Some(author) = self.waiting().front().cloned() else {
+            return Ok(false);
+        };
+        let index = index::Index {
+            records: store,
+            indexed,
+            state: view,
+        };
+        let records = index.public_name_records(&author)?;
+        if records.is_empty() {
+            self.waiting().pop_front();
+            return Ok(true);
+        }
+        // The position of the entries stays as it is.
+        let unchanged = match store.applied()? {
+            Some(stored) => stored.to_vec(),
+            None => position(view, 0)?,
+        };
+        store.commit_block(&records, &unchanged)?;
+        self.waiting().rotate_left(1);
+        Ok(true)
+    }
+
+    fn waiting(&self) -> MutexGuard<'_, VecDeque<Bytes>> {
+        self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Compares the stored position with the log. Returns false while the view has not reached it.
@@ -185,4 +230,17 @@ impl Index {
         // If this fails, so does the next attempt, which says why.
         let _ = cairn_files::volume::remove_folder(&self.folder);
     }
+}
+
+/// The stored position of an index of the first `indexed` leaves.
+fn position(view: &View, indexed: u64) -> anyhow::Result<Vec<u8>> {
+    let root = log::root(view, &TreeId::LEDGER, indexed)?;
+    let epoch = view.checkpoint().header().epoch;
+    Ok([
+        &indexed.to_be_bytes()[..],
+        &epoch.to_be_bytes(),
+        &root.0,
+        LAYOUT,
+    ]
+    .concat())
 }

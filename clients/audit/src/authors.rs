@@ -1,7 +1,7 @@
 //! Lists all authors that were ever registered.
 //!
 //! The map cannot list its keys. Authors come from the genesis, from the governance keys of later members,
-//! and from registrations, which two indexes or a scan of all blocks find.
+//! and from registrations, which two indexes, the authors' logs or a scan of all blocks find.
 
 use std::collections::BTreeSet;
 
@@ -13,10 +13,12 @@ use cairn_client::session::Session;
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::governance::members;
+use cairn_ledger::runtime::author_log::NOTICES;
 use cairn_ledger::runtime::signers::NAMESPACE;
 use cairn_proto::v1::{self, EntryKind};
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 
+use crate::author_logs::AuthorLogs;
 use crate::filter::Filter;
 use crate::scan::Scan;
 
@@ -30,7 +32,7 @@ pub struct Authors {
     pub authors: Vec<Registered>,
     /// The checkpoint.
     pub checkpoint: CertifiedCheckpoint,
-    /// The institutions whose indexes were united. Empty: all blocks were read.
+    /// The institutions whose indexes were united. Empty: the list is proven.
     pub indexes: Vec<String>,
 }
 
@@ -63,23 +65,57 @@ pub async fn list(
     uses_indexes: bool,
     progress: &dyn Progress,
 ) -> Result<Authors, Failure> {
-    let filter = Filter {
-        kinds: vec![EntryKind::AuthorRegister],
-        ..Filter::default()
-    };
-    let mut scan = Scan::new(session, filter, progress).await?;
+    let scan = Scan::new(session, registrations(), progress).await?;
     if uses_indexes
         && let Some(all) =
             in_indexes(session, scan.newest(), RequiredAnswers::Two, progress).await?
     {
         return Ok(all);
     }
+    in_scan(session, scan).await
+}
+
+/// The authors up to a checkpoint, which is that of the `logs`. Registrations from before the logs are found as in [`list`].
+pub(super) async fn in_logs(
+    session: &Session,
+    logs: &AuthorLogs,
+    checkpoint: &CertifiedCheckpoint,
+    uses_indexes: bool,
+    progress: &dyn Progress,
+) -> Result<Authors, Failure> {
+    let mut scan = Scan::up_to(session, registrations(), checkpoint.clone(), progress);
+    scan.use_logs(logs.of_authors([NOTICES]));
+    if uses_indexes && scan.proven_from_leaf() != Some(0) {
+        scan.use_indexes(registrations_request()).await;
+    }
+    in_scan(session, scan).await
+}
+
+fn registrations() -> Filter {
+    Filter {
+        kinds: vec![EntryKind::AuthorRegister],
+        ..Filter::default()
+    }
+}
+
+fn registrations_request() -> v1::ListLeavesRequest {
+    v1::ListLeavesRequest {
+        kinds: vec![EntryKind::AuthorRegister.into()],
+        ..Default::default()
+    }
+}
+
+async fn in_scan(session: &Session, mut scan: Scan<'_>) -> Result<Authors, Failure> {
     let mut registered = Vec::new();
     while let Some(found) = scan.next().await? {
         let id = Bytes::copy_from_slice(&found.envelope.subject);
         registered.extend(found.outcome.map(|leaf| (id, Origin::Leaf(leaf))));
     }
-    with_registered(session, scan.newest(), registered).await
+    let all = with_registered(session, scan.newest(), registered).await?;
+    Ok(Authors {
+        indexes: scan.indexes().to_vec(),
+        ..all
+    })
 }
 
 /// The authors up to a checkpoint, if the indexes of enough institutions answer.
@@ -89,11 +125,7 @@ pub(super) async fn in_indexes(
     needs: RequiredAnswers,
     progress: &dyn Progress,
 ) -> Result<Option<Authors>, Failure> {
-    let request = v1::ListLeavesRequest {
-        kinds: vec![EntryKind::AuthorRegister.into()],
-        ..Default::default()
-    };
-    let mut search = IndexSearch::new(session, checkpoint, request, needs);
+    let mut search = IndexSearch::new(session, checkpoint, registrations_request(), needs);
     let Some(entries) = search.entries(false, progress).await else {
         return Ok(None);
     };

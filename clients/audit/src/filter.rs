@@ -32,7 +32,8 @@ pub struct Filter {
     pub subject: Option<Hash>,
     /// Whether the rules accepted the entry.
     pub outcomes: Outcomes,
-    /// Whether blocks are skipped in which the indexes of two institutions have nothing.
+    /// Whether blocks are skipped in which the indexes of two institutions have nothing. Blocks that the authors' logs
+    /// prove to have nothing are always skipped.
     pub uses_indexes: bool,
     /// Whether one index is enough for that, because the caller does not take the result to be complete.
     pub takes_one_index: bool,

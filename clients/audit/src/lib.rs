@@ -8,6 +8,7 @@
 //! | topic | module | content |
 //! |---|---|---|
 //! | entries | `search` | finds entries, with a `filter`, a `scan` of the blocks and the names of their `signers` |
+//! | | `author_logs` | finds the leaves of some authors, with a proof that none is missing |
 //! | | `dates` | finds the earliest dates of entries that the nodes prove |
 //! | | `missing` | explains why a node omitted a body or a value |
 //! | authors | `authors`, `namesakes` | lists who may sign; finds an author by name |
@@ -21,6 +22,7 @@
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
+mod author_logs;
 pub mod authors;
 pub mod bodies;
 pub mod code;

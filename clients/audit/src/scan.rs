@@ -1,7 +1,7 @@
 //! Reads consecutive blocks, and returns the entries that pass a filter once a certificate proves them.
 //!
 //! All blocks of the period are read and verified (`cairn_ledger::verify::blocks`), or only those around the leaves
-//! that indexes name. Only the entries between two certificates are kept in memory.
+//! that the authors' logs or indexes name. Only the entries between two certificates are kept in memory.
 
 use std::collections::VecDeque;
 use std::sync::{Mutex, PoisonError};
@@ -16,6 +16,7 @@ use cairn_ledger::data::{admission, header};
 use cairn_ledger::verify::blocks::{BlockEntry, Cursor};
 use cairn_proto::v1::{self, EntryKind, SignaturePurpose};
 
+use crate::author_logs::AuthorLogs;
 use crate::filter::{Filter, Found};
 use crate::signers::Signers;
 
@@ -23,6 +24,8 @@ use crate::signers::Signers;
 const MIN_SKIPPED: u64 = 64;
 /// A stream has at first so many further blocks: nodes send ahead, and a search may skip or end soon.
 const FIRST_WINDOW: u64 = 3;
+/// The first stretch of a scan that skips only proves where the period begins.
+const FIRST_TARGET: u64 = 0;
 
 /// A pass over the blocks up to the checkpoint that was the newest when it began.
 pub(crate) struct Scan<'a> {
@@ -33,6 +36,11 @@ pub(crate) struct Scan<'a> {
     ready: VecDeque<Found>,
     is_done: bool,
     indexes: Option<IndexSearch<'a>>,
+    /// Whether the indexes have stopped responding.
+    has_lost_indexes: bool,
+    logs: Option<AuthorLogs>,
+    /// The leaf from which on the logs are used.
+    logs_start: Option<u64>,
 }
 
 /// What stays the same during a scan.
@@ -41,7 +49,7 @@ struct Plan<'a> {
     filter: Filter,
     newest: CertifiedCheckpoint,
     progress: &'a dyn Progress,
-    /// The next leaf that the indexes name. None: all blocks are read.
+    /// The leaf after which the scan decides again what to skip. None: all blocks are read.
     target: Option<u64>,
 }
 
@@ -87,10 +95,20 @@ impl<'a> Scan<'a> {
     /// Begins a scan. The progress counts blocks.
     pub(crate) async fn new(
         session: &'a Session,
-        mut filter: Filter,
+        filter: Filter,
         progress: &'a dyn Progress,
     ) -> Result<Scan<'a>, Failure> {
         let newest = session.checkpoint().await?;
+        Ok(Scan::up_to(session, filter, newest, progress))
+    }
+
+    /// Begins a scan that ends with this checkpoint.
+    pub(crate) fn up_to(
+        session: &'a Session,
+        mut filter: Filter,
+        newest: CertifiedCheckpoint,
+        progress: &'a dyn Progress,
+    ) -> Scan<'a> {
         filter.cover_registers(newest.header().rules_version);
         let plan = Plan {
             newest,
@@ -99,14 +117,17 @@ impl<'a> Scan<'a> {
             progress,
             target: None,
         };
-        Ok(Scan {
+        Scan {
             plan,
             proven: None,
             reader: None,
             ready: VecDeque::new(),
             is_done: false,
             indexes: None,
-        })
+            has_lost_indexes: false,
+            logs: None,
+            logs_start: None,
+        }
     }
 
     /// The checkpoint up to which the scan reads.
@@ -126,12 +147,28 @@ impl<'a> Scan<'a> {
             false => RequiredAnswers::Two,
         };
         let mut indexes = IndexSearch::new(self.plan.session, &self.plan.newest, request, needs);
-        let are_ready = indexes
-            .leaves_from(self.plan.filter.from_leaf)
-            .await
-            .is_some();
-        // The first stretch only proves where the period begins.
-        (self.indexes, self.plan.target) = are_ready.then_some((indexes, 0)).unzip();
+        let leaves = indexes.leaves_from(self.plan.filter.from_leaf).await;
+        if leaves.is_some() {
+            self.indexes = Some(indexes);
+            self.plan.target = Some(FIRST_TARGET);
+        }
+    }
+
+    /// Skips what these logs do not have, from their start on. They must have all that passes the filter.
+    pub(crate) fn use_logs(&mut self, logs: AuthorLogs) {
+        let start = logs.start();
+        let filter = &self.plan.filter;
+        let has_earlier =
+            filter.from_leaf < start.leaf_index && filter.since_ms <= start.timestamp_ms;
+        self.logs_start = Some(if has_earlier { start.leaf_index } else { 0 });
+        self.logs = Some(logs);
+        self.plan.target = Some(FIRST_TARGET);
+    }
+
+    /// The leaf from which on the authors' logs prove that no entry is missing. It is 0 if the filter admits no entry
+    /// from before the logs. `None`: the scan uses no logs.
+    pub(crate) fn proven_from_leaf(&self) -> Option<u64> {
+        self.logs_start
     }
 
     /// The institutions whose indexes were used.
@@ -141,26 +178,43 @@ impl<'a> Scan<'a> {
             .map_or(&[], |indexes| &indexes.institutions)
     }
 
-    /// Asks the indexes where to go on. If they no longer answer, all further blocks are read.
-    async fn skip(&mut self) {
-        let (Some(indexes), Some(_)) = (&mut self.indexes, self.plan.target) else {
-            return;
-        };
+    /// The next leaves that the indexes name. `None`: there are no indexes, or they no longer respond.
+    async fn indexed_from(&mut self, first: u64) -> Option<Vec<u64>> {
+        if self.has_lost_indexes {
+            return None;
+        }
+        let leaves = self.indexes.as_mut()?.leaves_from(first).await;
+        self.has_lost_indexes = leaves.is_none();
+        leaves
+    }
+
+    /// Asks the indexes or the logs where to go on. Without indexes, all blocks before the start of the logs are read.
+    async fn skip(&mut self) -> Result<(), Failure> {
+        if self.plan.target.is_none() {
+            return Ok(());
+        }
         let read = match &self.proven {
             Some(cursor) => cursor.header().tree_size,
-            None if self.plan.filter.since_ms > 0 => return,
+            None if self.plan.filter.since_ms > 0 => return Ok(()),
             None => 0,
         };
-        let leaves = indexes
-            .leaves_from(read.max(self.plan.filter.from_leaf))
-            .await;
-        self.is_done = leaves.as_ref().is_some_and(Vec::is_empty);
-        self.plan.target = leaves.and_then(|leaves| leaves.first().copied());
-        if let Some(target) = self
-            .plan
-            .target
-            .filter(|target| *target >= read + MIN_SKIPPED)
-        {
+        let first = read.max(self.plan.filter.from_leaf);
+        let logs_start = self.logs_start.unwrap_or(u64::MAX);
+        let mut target = None;
+        if first < logs_start {
+            let Some(leaves) = self.indexed_from(first).await else {
+                self.plan.target = self.logs.is_some().then(|| logs_start - 1);
+                return Ok(());
+            };
+            target = leaves.first().copied().filter(|leaf| *leaf < logs_start);
+        }
+        if let (None, Some(logs)) = (target, &mut self.logs) {
+            let kinds = &self.plan.filter.kinds;
+            target = logs.next_leaf(first.max(logs_start), kinds).await?;
+        }
+        self.is_done = target.is_none();
+        self.plan.target = target;
+        if let Some(target) = target.filter(|target| *target >= read + MIN_SKIPPED) {
             // Once the scan has reached the period, the next reader need not search for its beginning.
             let has_begun =
                 |cursor: Cursor| cursor.header().timestamp_ms >= self.plan.filter.since_ms;
@@ -169,12 +223,13 @@ impl<'a> Scan<'a> {
             }
             (self.plan.filter.from_leaf, self.reader) = (target, None);
         }
+        Ok(())
     }
 
     /// The next entry in the order of the blocks. None: there is no further one.
     pub(crate) async fn next(&mut self) -> Result<Option<Found>, Failure> {
         while self.ready.is_empty() && !self.is_done {
-            self.skip().await;
+            self.skip().await?;
             if self.is_done {
                 break;
             }

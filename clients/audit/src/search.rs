@@ -2,8 +2,10 @@
 //!
 //! An empty result is an answer, so a filter that cannot match by mistake is an error: an empty period, or
 //! an id or a name that no author has.
+//!
+//! A search of accepted entries by author follows the authors' logs, which prove from edition 11 on that no entry is
+//! missing. Other searches, and the part before the logs, use the indexes of two institutions or read all blocks.
 
-use bytes::Bytes;
 use cairn_client::author_search::AuthorKey;
 use cairn_client::failure::Failure;
 use cairn_client::index::RequiredAnswers;
@@ -16,7 +18,8 @@ use cairn_ledger::engine::index::MAX_SIGNERS;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 
-use crate::authors;
+use crate::author_logs::AuthorLogs;
+use crate::authors::{self, Authors};
 use crate::filter::is_same_name;
 pub use crate::filter::{Filter, Found, Outcomes, Signer};
 use crate::scan::Scan;
@@ -30,6 +33,10 @@ pub struct Search<'a> {
     /// Names in the filter that are not known yet to be an author's.
     unconfirmed: Vec<String>,
     uses_indexes: bool,
+    /// All authors, once the search has needed them.
+    authors: Option<Authors>,
+    /// The institutions whose indexes have said which authors have a name in the filter.
+    author_indexes: Vec<String>,
 }
 
 impl<'a> Search<'a> {
@@ -58,76 +65,123 @@ impl<'a> Search<'a> {
             scan: Scan::new(session, filter.clone(), progress).await?,
             unconfirmed,
             uses_indexes: filter.uses_indexes,
+            authors: None,
+            author_indexes: Vec::new(),
         };
         for author in &session.chain.genesis.authors {
             search.confirm(&author.name);
         }
-        if let Some(request) = search.index_request(&filter).await? {
-            search.scan.use_indexes(request).await;
+        // Neither logs nor indexes have rejected entries.
+        if filter.outcomes == Outcomes::Accepted {
+            search.plan_skipping(&filter).await?;
         }
         Ok(search)
     }
 
-    /// A request that finds at least the entries of `filter`, if indexes can save work. They have no rejected entries.
-    async fn index_request(
-        &self,
-        filter: &Filter,
-    ) -> Result<Option<v1::ListLeavesRequest>, Failure> {
-        if !filter.uses_indexes || filter.outcomes != Outcomes::Accepted {
-            return Ok(None);
+    /// Chooses what tells the scan which blocks it can skip.
+    async fn plan_skipping(&mut self, filter: &Filter) -> Result<(), Failure> {
+        let lists = [&filter.authors, &filter.approvers, &filter.signers];
+        let named = lists.into_iter().find(|list| !list.is_empty());
+        // A subject has far fewer entries than an author.
+        if filter.subject.is_some() || named.is_none() {
+            self.use_indexes(filter, &[]).await;
         }
-        let mut request = v1::ListLeavesRequest {
-            kinds: self.scan.kinds().iter().copied().map(i32::from).collect(),
-            subject: filter.subject.map(Hash::to_bytes).unwrap_or_default(),
-            ..Default::default()
+        let Some(named) = named.filter(|_| self.scan.indexes().is_empty()) else {
+            return Ok(());
         };
-        let named = [&filter.authors, &filter.approvers, &filter.signers]
-            .into_iter()
-            .find(|list| !list.is_empty());
-        if let (Some(named), None) = (named, filter.subject) {
-            request.signers = self.ids_of(named).await?;
-            if request.signers.len() > MAX_SIGNERS {
-                request.signers.clear();
-            }
+        let logs = AuthorLogs::new(self.session, self.checkpoint()).await?;
+        let may_use_indexes = filter.uses_indexes && filter.subject.is_none();
+        if logs.is_none() && !may_use_indexes {
+            return Ok(());
         }
-        Ok((request != Default::default()).then_some(request))
+        let ids = self.ids_of(named, logs.as_ref()).await?;
+        if let (Some(logs), Some(ids)) = (logs, &ids) {
+            self.scan.use_logs(logs.of_authors(ids.iter().copied()));
+        }
+        if may_use_indexes && self.scan.proven_from_leaf() != Some(0) {
+            let signers = match ids {
+                // A mistyped name finds nothing, and is reported at the end.
+                Some(ids) if ids.is_empty() => vec![Hash::ZERO],
+                Some(ids) if ids.len() <= MAX_SIGNERS => ids,
+                _ => Vec::new(),
+            };
+            self.use_indexes(filter, &signers).await;
+        }
+        Ok(())
     }
 
-    /// The ids of all these authors. Empty if finding them would take a scan of all blocks.
-    async fn ids_of(&self, named: &[AuthorKey]) -> Result<Vec<Bytes>, Failure> {
-        let (mut ids, mut names) = (Vec::new(), Vec::new());
+    /// Has the indexes find at least the entries of `filter`, if that is allowed and can save work.
+    async fn use_indexes(&mut self, filter: &Filter, signers: &[Hash]) {
+        let request = v1::ListLeavesRequest {
+            kinds: self.scan.kinds().iter().copied().map(i32::from).collect(),
+            subject: filter.subject.map(Hash::to_bytes).unwrap_or_default(),
+            signers: signers.iter().map(|id| id.to_bytes()).collect(),
+            ..Default::default()
+        };
+        if filter.uses_indexes && request != Default::default() {
+            self.scan.use_indexes(request).await;
+        }
+    }
+
+    /// The ids of all these authors. `None`: there are no `logs`, and finding the ids would take a scan of all blocks.
+    async fn ids_of(
+        &mut self,
+        named: &[AuthorKey],
+        logs: Option<&AuthorLogs>,
+    ) -> Result<Option<Vec<Hash>>, Failure> {
+        let mut ids = Vec::new();
+        let mut names = Vec::new();
         for author in named {
             match author {
-                AuthorKey::Id(id) => ids.push(id.to_bytes()),
+                AuthorKey::Id(id) => ids.push(*id),
                 AuthorKey::Name(name) => names.push(name),
             }
         }
-        if !names.is_empty() {
-            let Some(all) = authors::in_indexes(
-                self.session,
-                self.checkpoint(),
-                RequiredAnswers::Two,
-                self.progress,
-            )
-            .await?
-            else {
-                return Ok(Vec::new());
-            };
-            let is_named = |one: &authors::Registered| {
-                names
-                    .iter()
-                    .any(|name| is_same_name(name, &one.author.name))
-            };
-            ids.extend(all.authors.into_iter().filter(is_named).map(|one| one.id));
-            // A mistyped name finds nothing, and is reported at the end.
-            ids.extend(ids.is_empty().then(|| Hash::ZERO.to_bytes()));
+        if names.is_empty() {
+            return Ok(Some(ids));
         }
-        Ok(ids)
+        let session = self.session;
+        let checkpoint = self.checkpoint();
+        self.authors = match logs {
+            Some(logs) => {
+                let all =
+                    authors::in_logs(session, logs, checkpoint, self.uses_indexes, self.progress);
+                Some(all.await?)
+            }
+            None => {
+                authors::in_indexes(session, checkpoint, RequiredAnswers::Two, self.progress)
+                    .await?
+            }
+        };
+        let Some(all) = &self.authors else {
+            return Ok(None);
+        };
+        for one in &all.authors {
+            if names
+                .iter()
+                .any(|name| is_same_name(name, &one.author.name))
+            {
+                ids.extend(Hash::from_slice(&one.id));
+            }
+        }
+        self.author_indexes.clone_from(&all.indexes);
+        Ok(Some(ids))
     }
 
-    /// The institutions whose indexes were united. Empty: all blocks of the period were read.
+    /// The institutions whose indexes the result relies on. Empty: the result is proven.
     pub fn indexes(&self) -> &[String] {
-        self.scan.indexes()
+        match self.scan.indexes() {
+            // Indexes that omit an author would make the search omit that author's entries.
+            [] if self.scan.proven_from_leaf().is_some() => &self.author_indexes,
+            indexes => indexes,
+        }
+    }
+
+    /// The leaf from which on the authors' logs prove that no entry is missing, whatever the indexes say. It is 0 if
+    /// the logs cover the whole search.
+    pub fn proven_from_leaf(&self) -> Option<u64> {
+        let start = self.scan.proven_from_leaf();
+        start.filter(|_| self.author_indexes.is_empty())
     }
 
     /// The checkpoint up to which the ledger is searched.
@@ -157,8 +211,12 @@ impl<'a> Search<'a> {
         if self.unconfirmed.is_empty() {
             return Ok(());
         }
-        self.progress.begin("blocks, for the list of authors");
-        let all = authors::list(self.session, self.uses_indexes, self.progress).await?;
+        let all = if let Some(all) = self.authors.take() {
+            all
+        } else {
+            self.progress.begin("blocks, for the list of authors");
+            authors::list(self.session, self.uses_indexes, self.progress).await?
+        };
         let names = all.authors.iter().map(|one| one.author.name.as_str());
         names.clone().for_each(|name| self.confirm(name));
         let Some(typed) = self.unconfirmed.first() else {

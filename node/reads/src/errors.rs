@@ -33,6 +33,8 @@ pub mod reason {
     pub const READ_NOT_RECORDED: &str = "READ_NOT_RECORDED";
     /// The map's value still contains restricted data, until a later block rewrites it.
     pub const VALUE_WITHHELD: &str = "VALUE_WITHHELD";
+    /// The record of a lottery needs a body that its author has restricted.
+    pub const BODY_WITHHELD: &str = "BODY_WITHHELD";
     /// The page token was not issued by this method.
     pub const PAGE_TOKEN_INVALID: &str = "PAGE_TOKEN_INVALID";
     /// No entry with this id or index is certified.
@@ -51,7 +53,7 @@ pub mod reason {
     pub const NOT_DRAWN: &str = "NOT_DRAWN";
     /// The tree is not that large in this node's certified view.
     pub const SIZE_NOT_REACHED: &str = "SIZE_NOT_REACHED";
-    /// The node is still building its index of entries.
+    /// The node is still building its index of entries, or of an author's public names.
     pub const INDEX_NOT_READY: &str = "INDEX_NOT_READY";
     /// A stream ends because the node stops.
     pub const NODE_STOPPING: &str = "NODE_STOPPING";

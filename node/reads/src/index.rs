@@ -1,5 +1,9 @@
 //! Finds entries, and reads those that were found.
 
+use std::time::Duration;
+
+use bytes::Bytes;
+use cairn_ledger::apps::kv::MAX_NAME;
 use cairn_ledger::data::records::Bodies;
 use cairn_ledger::data::state::StateError;
 use cairn_ledger::edition::TRANSACTIONS;
@@ -7,9 +11,9 @@ use cairn_ledger::engine::index::{Index, MAX_SIGNERS, PAGE};
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use ed25519_dalek::SigningKey;
-use tonic::Status;
+use tonic::{Code, Status};
 
-use crate::errors::{ReadError, index_not_ready, invalid};
+use crate::errors::{Failure, ReadError, index_not_ready, invalid, reason};
 use crate::log::entries;
 use crate::request::{check_length, hash};
 use crate::view::CertifiedView;
@@ -23,6 +27,9 @@ pub trait MemberIndex {
         size: u64,
         search: impl FnOnce(&Index<'_>, &Hash, &SigningKey) -> Result<T, StateError>,
     ) -> Option<T>;
+
+    /// Asks the node to index the public names of this author in the background.
+    fn index_public_names(&self, author: &Bytes);
 }
 
 /// A page of the leaves that match a search.
@@ -58,6 +65,32 @@ pub fn list_names(
         index.list_names(request, size, chain_id, key)
     });
     Ok(response.ok_or_else(index_not_ready)?)
+}
+
+/// A page of an author's public names that start with a prefix.
+pub fn list_public_names(
+    view: &dyn CertifiedView,
+    index: &impl MemberIndex,
+    request: &v1::ListPublicNamesRequest,
+) -> Result<v1::ListPublicNamesResponse, ReadError> {
+    hash("author", &request.author)?;
+    for (field, text) in [("prefix", &request.prefix), ("after", &request.after)] {
+        if text.len() > MAX_NAME {
+            return Err(invalid(field, format!("must have at most {MAX_NAME} bytes")).into());
+        }
+    }
+    let size = searched_size(view, request.tree_size)?;
+    let found = index.search(size, |index, _, _| index.list_public_names(request, size));
+    let found = found.ok_or_else(index_not_ready)?;
+    if found.is_behind {
+        index.index_public_names(&request.author);
+    }
+    let names = found.names.ok_or_else(|| {
+        let message = "this node is indexing the author's names: try again shortly";
+        Failure::new(Code::Unavailable, reason::INDEX_NOT_READY, message)
+            .retry_in(Duration::from_secs(1))
+    })?;
+    Ok(v1::ListPublicNamesResponse { names })
 }
 
 /// The entries at the first of the leaves, as many as fit into a response.

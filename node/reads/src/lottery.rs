@@ -118,7 +118,7 @@ pub fn list_results(
     })
 }
 
-fn unknown(id: &Hash) -> Status {
+pub(crate) fn unknown(id: &Hash) -> Status {
     let message = format!("no lottery {id} in this node's certified view");
     not_found(reason::LOTTERY_NOT_FOUND, message)
 }

@@ -178,7 +178,8 @@ impl Dispatcher {
             let outcome = dispatcher
                 .http_call(&routed, body, &connection, method)
                 .await;
-            dispatcher.counted(routed.response(outcome), &connection)
+            let response = dispatcher.counted(routed.response(outcome), &connection);
+            dispatcher.with_member(response, method)
         };
         self.on_pool(work, response).await.unwrap_or_else(busy_page)
     }
@@ -281,10 +282,15 @@ impl Dispatcher {
                 .call(OTHER, Code::Unimplemented, Duration::ZERO);
             return unknown_method().into_http();
         };
-        let mut response = match self.admit(method) {
+        let response = match self.admit(method) {
             Ok(()) => self.clone().run(request, connection, method).await,
             Err(status) => status.into_http(),
         };
+        self.with_member(response, method)
+    }
+
+    /// Says which member has responded, because a signed query is valid only for one member.
+    fn with_member(&self, mut response: Response<Body>, method: &Method) -> Response<Body> {
         if let Some(member) = self.member.as_ref().filter(|_| method.nodes != Nodes::Any) {
             response.headers_mut().insert(MEMBER_HEADER, member.clone());
         }

@@ -76,6 +76,7 @@ static METHODS: &[Method] = &[
     row("/cairn.v1.LedgerService/WatchCheckpoints",        ALL,      Read,   Any,     Local,        Messages::One,  Responses::Many),
     row("/cairn.v1.LedgerService/GetEntry",                ALL,      Read,   Members, Local,        Messages::One,  Responses::One),
     row("/cairn.v1.LedgerService/ListEntries",             ALL,      Export, Members, Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/ListAuthorEntries",       ALL,      Export, Members, Local,        Messages::One,  Responses::One),
     row("/cairn.v1.LedgerService/GetInclusionProof",       ALL,      Read,   Members, Local,        Messages::One,  Responses::One),
     row("/cairn.v1.LedgerService/BatchGetInclusionProofs", ALL,      Export, Members, Local,        Messages::One,  Responses::One),
     row("/cairn.v1.LedgerService/GetConsistencyProof",     ANYBODY,  Read,   Any,     Local,        Messages::One,  Responses::One),
@@ -87,11 +88,13 @@ static METHODS: &[Method] = &[
 
     row("/cairn.v1.IndexService/ListLeaves",               ALL,      Export, Members, Local,        Messages::One,  Responses::One),
     row("/cairn.v1.IndexService/ListNames",                ALL,      Export, Members, Linearizable, Messages::One,  Responses::One),
+    row("/cairn.v1.IndexService/ListPublicNames",          ALL,      Export, Members, Linearizable, Messages::One,  Responses::One),
     row("/cairn.v1.IndexService/BatchGetEntries",          ALL,      Export, Members, Local,        Messages::One,  Responses::One),
 
     row("/cairn.v1.LotteryService/GetLottery",             ALL,      Read,   Any,     Local,        Messages::One,  Responses::One),
     row("/cairn.v1.LotteryService/ListLotteries",          ALL,      Export, Members, Local,        Messages::One,  Responses::One),
     row("/cairn.v1.LotteryService/GetApplicantProof",      ALL,      Read,   Members, Local,        Messages::One,  Responses::One),
+    row("/cairn.v1.LotteryService/GetLotteryRecord",       ALL,      Export, Members, Local,        Messages::One,  Responses::One),
     row("/cairn.v1.LotteryService/ListResults",            ALL,      Export, Members, Local,        Messages::One,  Responses::One),
 
     row("/cairn.v1.CodeStatusService/GetStatus",           ALL,      Read,   Any,     Local,        Messages::One,  Responses::One),
@@ -102,6 +105,7 @@ static METHODS: &[Method] = &[
 
     row("/cairn.v1.KvService/GetValue",                    ALL,      Read,   Members, Linearizable, Messages::One,  Responses::One),
     row("/cairn.v1.KvService/ListVersions",                ALL,      Export, Members, Linearizable, Messages::One,  Responses::One),
+    row("/cairn.v1.KvService/GetPastValue",                ALL,      Export, Members, Linearizable, Messages::One,  Responses::One),
     row("/cairn.v1.KvService/BatchGetVersions",            ALL,      Export, Members, Linearizable, Messages::One,  Responses::One),
     row("/cairn.v1.KvService/BatchGetValues",              ALL,      Export, Members, Linearizable, Messages::One,  Responses::One),
     // The request is signed by an author, which the method checks.
@@ -259,7 +263,7 @@ mod tests {
                     let fields = &request.unwrap().field;
                     // A local read of the names specifies a tree size instead.
                     let offers_local = fields.iter().any(|field| field.name() == "local")
-                        || method.name() == "ListNames";
+                        || ["ListNames", "ListPublicNames"].contains(&method.name());
                     assert_eq!(
                         row.consistency == Linearizable,
                         offers_local,

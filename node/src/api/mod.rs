@@ -217,7 +217,11 @@ impl ApiServer {
             restricted.clone(),
             drafts,
         ));
-        let lotteries = Arc::new(lottery::LotteryApi::new(backend.clone()));
+        let lotteries = Arc::new(lottery::LotteryApi {
+            backend: backend.clone(),
+            chain: chain.clone(),
+            index: self.member.as_ref().map(|member| member.index.clone()),
+        });
         let codes = Arc::new(code::CodeApi::new(backend.clone(), restricted.clone()));
         http.add_ledger(&ledger);
         http.add_lotteries(&lotteries);
@@ -231,9 +235,10 @@ impl ApiServer {
         services
             .add(CodeStatusServiceServer::from_arc(codes).max_decoding_message_size(MAX_REQUEST));
         if let Some(member) = &self.member {
-            let inbox = InboxServiceServer::new(inbox::InboxApi(member.inbox.clone()));
+            let inbox = Arc::new(inbox::InboxApi(member.inbox.clone()));
+            http.add_inbox(&inbox);
             let largest = MAX_MESSAGE_BYTES + MAX_REQUEST;
-            services.add(inbox.max_decoding_message_size(largest));
+            services.add(InboxServiceServer::from_arc(inbox).max_decoding_message_size(largest));
             let kv = Arc::new(services::kv::KvApi {
                 backend: backend.clone(),
                 restricted: restricted.clone(),

@@ -67,12 +67,16 @@ fn reads_of_current_state() -> Vec<HttpRead> {
         get(format!("map/evidence/{id}")),
         get(format!("kv/{id}?name=licence")),
         get(format!("kv/{id}/versions?name=licence")),
+        get(format!("kv/{id}/past?name=licence&version=1")),
+        get(format!("authors/{id}/entries")),
         post("kv", json!({ "name_hashes": [id] })),
         post("values", json!({ "name_hashes": [id] })),
         post("names", json!({ "author": id })),
+        post("names/public", json!({ "author": id })),
         get("lotteries"),
         get(format!("lotteries/{id}")),
         get(format!("lotteries/{id}/applicants/0")),
+        get(format!("lotteries/{id}/record")),
         get(format!("lotteries/{id}/results")),
     ];
     let described = include_str!("../../../proto/openapi.json")

@@ -63,10 +63,15 @@ fn register_reads(local: bool) -> Vec<HttpRead> {
     vec![
         get(format!("kv/{id}?name=licence&local={local}")),
         get(format!("kv/{id}/versions?name=licence&local={local}")),
+        get(format!("kv/{id}/past?name=licence&version=1&local={local}")),
         post("kv", json!({ "name_hashes": [id], "local": local })),
         post("values", json!({ "name_hashes": [id], "local": local })),
         post(
             "names",
+            json!({ "author": id, "tree_size": u8::from(local) }),
+        ),
+        post(
+            "names/public",
             json!({ "author": id, "tree_size": u8::from(local) }),
         ),
         get(format!("map/kv/{id}?local={local}")),

@@ -19,13 +19,17 @@ use crate::{Docs, ENUMS, FIELDS, MESSAGES, VALUES, constant};
 /// The description, from the top of the repository.
 pub const PATH: &str = "proto/openapi.json";
 /// Messages that JSON has as the text of a proof file.
-const PROOFS: [&str; 5] = [
+const PROOFS: [&str; 7] = [
     "Receipt",
     "MapReceipt",
     "ConsistencyReceipt",
     "ApplicantProof",
     "KvProof",
+    "PastProof",
+    "AuthorEntriesProof",
 ];
+/// The message that JSON has as Base64, because a roster has too many values.
+const RECORD: &str = "LotteryFile";
 
 /// The description, as text.
 pub fn description(
@@ -216,6 +220,9 @@ impl<'a> Known<'a> {
                 None => json!({ "type": "string" }),
             },
             Type::Message if PROOFS.contains(&referred(field)) => proof_file(),
+            Type::Message if referred(field) == RECORD => {
+                json!({ "type": "string", "contentEncoding": "base64" })
+            }
             Type::Message => json!({ "$ref": format!("#/components/schemas/{}", referred(field)) }),
             _ => json!({ "type": "string" }),
         };
@@ -266,7 +273,8 @@ impl<'a> Known<'a> {
                     true => self.given(field, doc),
                     false => self.field(field),
                 };
-                if field.r#type() == Type::Message && !PROOFS.contains(&referred(field)) {
+                let is_text = PROOFS.contains(&referred(field)) || referred(field) == RECORD;
+                if field.r#type() == Type::Message && !is_text {
                     open.push(referred(field));
                 }
                 if field.r#type() == Type::Bytes {

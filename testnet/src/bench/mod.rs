@@ -11,6 +11,7 @@ mod follow;
 mod history;
 mod linearizable;
 pub mod load;
+mod public_names;
 mod reads;
 mod register;
 mod replica;

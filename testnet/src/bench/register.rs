@@ -1,5 +1,5 @@
 //! Measures values under names: `cairn kv put` against documents, proofs in a small and in a large register, and its
-//! listing in a small and in a large ledger.
+//! listing in a small and in a large ledger. Past values, prefixes and the author's entries are measured at each size.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -12,9 +12,10 @@ use cairn_load::{LoadGenerator, Message};
 use cairn_proto::v1;
 use prost::Message as _;
 
-use super::cpu;
 use super::load::Load;
+use super::reads::{narrow_prefix, now_ms};
 use super::usage::{self, Step, Usage};
+use super::{cpu, public_names};
 use crate::chaos::fill;
 use crate::harness::cairn::{Field, args};
 use crate::harness::cluster::Cluster;
@@ -39,6 +40,9 @@ const COMMANDS: u64 = 25;
 /// The author of the register, and of the documents.
 const AUTHOR: &str = "organiser";
 
+/// Encodes a random request about an author.
+type Encoder = Box<dyn Fn(Bytes, &Rng) -> Vec<u8> + Send + Sync>;
+
 /// What `get` or `history` costs.
 #[derive(Default)]
 struct Cost {
@@ -59,6 +63,8 @@ struct Register<'a> {
     rng: Rng,
     /// How long proofs are asked for.
     time: Duration,
+    /// When the first value was about to be written.
+    began_ms: u64,
 }
 
 pub async fn run(
@@ -82,14 +88,17 @@ pub async fn run(
         scene,
         cluster,
         time,
+        began_ms: now_ms(),
     };
     usage::print_header(register.cluster).await?;
     if let Some(others) = list_beside {
         register.put("the register", 0..names, VERSIONS[0]).await?;
         register.documents(others).await?;
         let small = register.list(names).await?;
+        register.searches(names).await?;
         register.documents(9 * others).await?;
         let large = register.list(names).await?;
+        register.searches(names).await?;
         println!(
             "\nlisting beside ten times as many other entries: time {:.2}, a node's processor time {:.2}",
             large.seconds / small.seconds,
@@ -101,6 +110,7 @@ pub async fn run(
         register.put("a small register", 0..FEW, value).await?;
     }
     let small = register.proofs(0, 1, FEW).await?;
+    register.searches(FEW).await?;
     for first in (FEW..names).step_by(LIST as usize) {
         let end = names.min(first + LIST);
         let name = format!("put up to {}", thousands(end));
@@ -116,6 +126,7 @@ pub async fn run(
         values.push(register.put("as many versions", numbers, value).await?);
     }
     let large = register.proofs(FEW, stride, count).await?;
+    register.searches(names).await?;
     let ratio = |of: fn(&Usage) -> f64| {
         documents.iter().map(of).sum::<f64>() / values.iter().map(of).sum::<f64>()
     };
@@ -137,6 +148,60 @@ pub async fn run(
 
 fn name(number: u64) -> String {
     format!("licence/{number}")
+}
+
+/// The row, the method and the requests of each search. Times are between `began_ms` and now.
+fn search_requests(
+    author: &Bytes,
+    names: u64,
+    began_ms: u64,
+) -> [(&'static str, &'static str, Message); 3] {
+    let elapsed_ms = now_ms().saturating_sub(began_ms).max(1);
+    let any_time = move |rng: &Rng| began_ms + rng.below(elapsed_ms);
+    let message = |encode: Encoder| -> Message {
+        let author = author.clone();
+        Arc::new(move |number| encode(author.clone(), &Rng::new(number)).into())
+    };
+    let past = message(Box::new(move |author, rng| {
+        let request = v1::GetPastValueRequest {
+            author,
+            name: name(rng.below(names)),
+            at_ms: any_time(rng),
+            ..Default::default()
+        };
+        request.encode_to_vec()
+    }));
+    let prefix = message(Box::new(move |author, rng| {
+        let request = v1::ListPublicNamesRequest {
+            author,
+            prefix: narrow_prefix(rng, names),
+            ..Default::default()
+        };
+        request.encode_to_vec()
+    }));
+    let entries = message(Box::new(move |author, rng| {
+        let from_ms = any_time(rng);
+        let request = v1::ListAuthorEntriesRequest {
+            author,
+            from_ms,
+            to_ms: from_ms + 1,
+            before_page: 0,
+        };
+        request.encode_to_vec()
+    }));
+    [
+        ("past value", "/cairn.v1.KvService/GetPastValue", past),
+        (
+            "narrow prefix",
+            "/cairn.v1.IndexService/ListPublicNames",
+            prefix,
+        ),
+        (
+            "entries of a moment",
+            "/cairn.v1.LedgerService/ListAuthorEntries",
+            entries,
+        ),
+    ]
 }
 
 impl Register<'_> {
@@ -192,6 +257,31 @@ impl Register<'_> {
         fill(&self.client, &self.rng, &members, count).await?;
         let name = format!("{} documents", thousands(count));
         step.end(self.cluster, &name, "").await
+    }
+
+    /// Measures the reads that search the register of so many `names`, or the author's log.
+    async fn searches(&mut self, names: u64) -> anyhow::Result<()> {
+        self.wait_until_idle().await;
+        let author = Bytes::from(hex::decode(self.scene.public(AUTHOR).await?)?);
+        let load = Load::for_codes(&self.scene, self.cluster, &self.code_file).await?;
+        let node = [load.node.raft_id];
+        let step = Step::begin(self.cluster, &node).await?;
+        public_names::wait_until_indexed(load.node.ports.grpc, author.clone()).await?;
+        step.end(self.cluster, "index public names", "").await?;
+        self.wait_until_idle().await;
+        for (row, path, message) in search_requests(&author, names, self.began_ms) {
+            let readers = LoadGenerator {
+                path,
+                message,
+                ..load.saturating(false)
+            };
+            let step = Step::begin(self.cluster, &node).await?;
+            let rate = load.together(vec![readers], self.time).await?.rate();
+            let remark = format!("{} a second", thousands(rate as u64));
+            step.end(self.cluster, row, &remark).await?;
+        }
+        load.unpin()?;
+        Ok(())
     }
 
     /// The costs of [`READS`] for `count` names from `first` on.

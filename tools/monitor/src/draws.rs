@@ -8,11 +8,12 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use cairn_audit::lottery::history::History;
-use cairn_audit::lottery::record::{Record, kind_of};
+use cairn_audit::lottery::record::Record;
 use cairn_audit::lottery::state::Proven;
 use cairn_client::authors::{self, AuthorNames};
 use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::session::Session;
+use cairn_ledger::apps::lottery::record::kind_of;
 use cairn_ledger::apps::lottery::recorded::Recorded;
 use cairn_ledger::apps::lottery::{ATTEMPT_NAMESPACE, attempt_key};
 use cairn_ledger::chain::Chain;

@@ -17,6 +17,7 @@ use cairn_client::remedy::Remedy;
 use cairn_client::session::{rejected, uncertified};
 use cairn_ledger::apps::lottery::facts::LotteryFacts;
 use cairn_ledger::apps::lottery::others::{self, OtherDraws};
+use cairn_ledger::apps::lottery::record::kind_of;
 use cairn_ledger::apps::lottery::recorded::{Act, Recorded};
 use cairn_ledger::apps::lottery::{
     ATTEMPT_NAMESPACE, NAMESPACE, UNCERTIFIED_NAMESPACE, attempt_key,
@@ -24,13 +25,12 @@ use cairn_ledger::apps::lottery::{
 use cairn_ledger::chain::Chain;
 use cairn_ledger::data::admission;
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::data::disclosure::is_in_lottery_record;
 use cairn_ledger::edition::CONCURRENT_DRAWS;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::governance::epochs::Epochs;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify;
-use cairn_proto::v1::{self, EntryKind};
+use cairn_proto::v1;
 use rayon::prelude::*;
 
 use crate::lottery::state::{Proven, found_draws, name_in};
@@ -256,18 +256,6 @@ fn voided_of(
         states.push(state);
     }
     Ok(states)
-}
-
-/// The kind of an entry, if it belongs to the lottery. This is a fast check before verification. An
-/// entry that is wrongly skipped is reported as missing later.
-pub fn kind_of(signed: &v1::SignedEntry, lottery_id: &Hash) -> Option<EntryKind> {
-    let envelope: v1::Envelope = canonical::decode(&signed.envelope).ok()?;
-    let kind = envelope.kind();
-    let ours = match kind {
-        EntryKind::LotteryOpen => cairn_ledger::hash::plain(&signed.envelope) == *lottery_id,
-        _ => is_in_lottery_record(kind) && envelope.subject == lottery_id.as_bytes().as_slice(),
-    };
-    ours.then_some(kind)
 }
 
 /// Verifies the entries of one page.

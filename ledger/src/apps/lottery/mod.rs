@@ -26,7 +26,8 @@
 //! - On a node: [`rules`] has the rules of entries, [`index`] what nodes store, and [`prove`] creates
 //!   applicants' proofs.
 //! - Verification: [`check`] verifies an applicant's proof, [`recompute`] repeats the draw, and
-//!   [`replay`] applies the rules again to the [`recorded`] entries.
+//!   [`replay`] applies the rules again to the [`recorded`] entries. [`record`] says which entries and
+//!   proofs a verifier needs for that.
 //! - Status: [`schedule`] reports which step a lottery waits for, and [`pending`] reports what else
 //!   is open. [`standing`] is an applicant's current result, and [`journey`] is the history of that
 //!   result.
@@ -58,6 +59,7 @@ pub mod places;
 pub mod prove;
 pub mod publication;
 pub mod recompute;
+pub mod record;
 pub mod recorded;
 pub mod redemption_code;
 pub mod replay;

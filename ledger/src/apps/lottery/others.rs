@@ -146,6 +146,17 @@ pub fn omits_concurrent(lottery: &v1::LotteryState) -> bool {
     is_real(lottery) && !CONCURRENT_DRAWS.applies_to(lottery)
 }
 
+/// Whether the lottery's proofs can leave out an uncertified draw, or a lottery that ran beside it.
+pub fn may_omit_beside(lottery: &v1::LotteryState) -> bool {
+    key(lottery).is_none() || omits_concurrent(lottery)
+}
+
+/// Whether the proofs of `own` leave out `other` in that way. The arguments are those of [`ran_beside`].
+pub fn omits_beside(own: (&v1::LotteryState, u64), other: (&v1::LotteryState, u64)) -> bool {
+    let is_unlisted_draw = key(own.0).is_none() && is_uncertified_draw(other.0);
+    may_omit_beside(own.0) && (is_unlisted_draw || ran_beside(own, other))
+}
+
 /// Whether `other` can have been running between the opening of `own` and its end. Each is a whole state,
 /// with the time of its opening, or an earlier one if that is unknown.
 pub fn ran_beside(own: (&v1::LotteryState, u64), other: (&v1::LotteryState, u64)) -> bool {

@@ -5,9 +5,11 @@
 //! each of the group's 64 leaves. So a busy author costs one record for 64 entries.
 //!
 //! A transaction is not indexed under each of its names, because the map already has the leaf of every version.
-//! `names` has the second table, of the names that each author has created.
+//! `names` has the second table, of the names that each author has created. `public_names` has the third table,
+//! for listings of a prefix.
 
 pub mod names;
+pub mod public_names;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -164,7 +166,7 @@ impl Index<'_> {
     }
 
     /// The first page of the leaves `within` that meet the conditions of `request`.
-    pub(crate) fn find(
+    pub fn find(
         &self,
         request: &v1::ListLeavesRequest,
         within: Range<u64>,

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use bytes::Bytes;
 use cairn_ledger::data::state::StateError;
 use cairn_ledger::engine;
 use cairn_ledger::hash::Hash;
@@ -25,7 +26,7 @@ pub struct IndexApi {
 }
 
 /// The index, together with the view that has the entries which it lacks.
-struct IndexOfView<'a>(&'a Index, &'a Reader);
+pub(super) struct IndexOfView<'a>(pub &'a Index, pub &'a Reader);
 
 impl MemberIndex for IndexOfView<'_> {
     fn search<T>(
@@ -34,6 +35,10 @@ impl MemberIndex for IndexOfView<'_> {
         search: impl FnOnce(&engine::index::Index<'_>, &Hash, &SigningKey) -> Result<T, StateError>,
     ) -> Option<T> {
         self.0.search(&self.1.view, size, search)
+    }
+
+    fn index_public_names(&self, author: &Bytes) {
+        self.0.index_public_names(author);
     }
 }
 
@@ -63,6 +68,24 @@ impl IndexService for IndexApi {
         };
         let reader = Reader::linearizable(&self.backend, &request, options).await?;
         respond(index::list_names(
+            &reader,
+            &IndexOfView(&self.index, &reader),
+            message,
+        ))
+    }
+
+    async fn list_public_names(
+        &self,
+        request: Request<v1::ListPublicNamesRequest>,
+    ) -> Result<Response<v1::ListPublicNamesResponse>, Status> {
+        let message = request.get_ref();
+        let options = ReadOptions {
+            min_tree_size: message.tree_size,
+            // The caller has said which writes the response must cover.
+            local: message.tree_size > 0,
+        };
+        let reader = Reader::linearizable(&self.backend, &request, options).await?;
+        respond(index::list_public_names(
             &reader,
             &IndexOfView(&self.index, &reader),
             message,

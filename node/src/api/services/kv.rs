@@ -14,9 +14,9 @@ use tonic::{Code, Request, Response, Status};
 
 use super::disk_reads::answer;
 use super::inbox;
-use super::reader::{ReadOptions, Reader};
+use super::reader::{MemberHistory, ReadOptions, Reader};
 use crate::api::audit_log::{AuditLog, RestrictedAccess};
-use crate::api::errors::{Failure, invalid, reason};
+use crate::api::errors::{Failure, invalid, no_registers, reason};
 use crate::api::limits::connections::Connection;
 use crate::backend::Backend;
 use crate::inbox::InboxFailure;
@@ -83,6 +83,25 @@ impl KvService for KvApi {
         let request = request.into_inner();
         reader
             .answer(move |view| kv::list_versions(view, &request, bodies))
+            .await
+    }
+
+    async fn get_past_value(
+        &self,
+        request: Request<v1::GetPastValueRequest>,
+    ) -> Result<Response<v1::GetPastValueResponse>, Status> {
+        let message = request.get_ref();
+        let key = kv::checked_name(&message.author, &message.name)?;
+        let history = MemberHistory(self.backend.core().ok_or_else(no_registers)?.clone());
+        let options = ReadOptions {
+            min_tree_size: message.min_tree_size,
+            local: message.local,
+        };
+        let reader = self.reader(&request, key, options).await?;
+        let bodies = self.restricted.bodies();
+        let request = request.into_inner();
+        reader
+            .answer(move |view| kv::get_past_value(view, view.epochs(), &history, &request, bodies))
             .await
     }
 

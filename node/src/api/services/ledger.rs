@@ -283,6 +283,20 @@ impl LedgerService for LedgerApi {
         respond(log::list_entries(&reader, message, self.restricted.bodies()).await)
     }
 
+    async fn list_author_entries(
+        &self,
+        request: Request<v1::ListAuthorEntriesRequest>,
+    ) -> Result<Response<v1::ListAuthorEntriesResponse>, Status> {
+        let message = request.get_ref();
+        // Earlier pages never change.
+        let reader = if message.before_page > 0 {
+            Reader::newest(&self.backend)?
+        } else {
+            Reader::current(&self.backend, &request).await?
+        };
+        respond(log::list_author_entries(&reader, message))
+    }
+
     async fn get_inclusion_proof(
         &self,
         request: Request<v1::GetInclusionProofRequest>,

@@ -1,23 +1,25 @@
-//! `LotteryService`: lotteries, rankings and applicants' results, from the certified view.
+//! `LotteryService`: lotteries, their records, rankings and applicants' results, from the certified view.
 
+use std::sync::Arc;
+
+use cairn_ledger::chain::Chain;
 use cairn_proto::v1;
 use cairn_proto::v1::lottery_service_server::LotteryService;
-use cairn_reads::lottery;
+use cairn_reads::{lottery, lottery_record};
 use tonic::{Request, Response, Status};
 
+use super::index::IndexOfView;
 use super::reader::{Reader, respond};
+use crate::api::errors;
 use crate::backend::Backend;
+use crate::index::Index;
 
 /// Implements `LotteryService`.
 pub struct LotteryApi {
-    backend: Backend,
-}
-
-impl LotteryApi {
-    /// Answers from `backend`'s view.
-    pub fn new(backend: Backend) -> Self {
-        Self { backend }
-    }
+    pub backend: Backend,
+    pub chain: Arc<Chain>,
+    /// `None` on a replica.
+    pub index: Option<Arc<Index>>,
 }
 
 #[tonic::async_trait]
@@ -50,6 +52,21 @@ impl LotteryService for LotteryApi {
         reader
             .answer(move |view| lottery::get_applicant_proof(view, &request))
             .await
+    }
+
+    async fn get_lottery_record(
+        &self,
+        request: Request<v1::GetLotteryRecordRequest>,
+    ) -> Result<Response<v1::GetLotteryRecordResponse>, Status> {
+        let index = self.index.as_ref().ok_or_else(errors::members_only)?;
+        let reader = Reader::current(&self.backend, &request).await?;
+        respond(lottery_record::get_lottery_record(
+            &reader,
+            &IndexOfView(index, &reader),
+            &self.chain,
+            request.get_ref(),
+            lottery_record::PART_BYTES,
+        ))
     }
 
     async fn list_results(

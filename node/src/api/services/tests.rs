@@ -6,6 +6,7 @@
 
 use std::collections::HashMap;
 
+use cairn_ledger::apps::kv::past;
 use cairn_ledger::apps::kv::prove::{PAGE_BYTES, PAGE_VERSIONS};
 use cairn_ledger::apps::kv::{MAX_NAME, MAX_VALUE};
 use cairn_ledger::apps::lottery::periods::MAX_POSTPONEMENTS;
@@ -15,6 +16,7 @@ use cairn_ledger::apps::lottery::rules::{
 use cairn_ledger::data::log::MAX_PATH;
 use cairn_ledger::data::policy::MAX_MEMBERS;
 use cairn_ledger::data::transaction::MAX_WRITES;
+use cairn_ledger::engine::author_entries;
 use cairn_ledger::engine::genesis::{MAX_ENTRY_BYTES, MAX_GENESIS_BYTES};
 use cairn_reads::request::{MAX_CHANGES_BYTES, MAX_LIST_BYTES};
 use cairn_reads::{code, kv, log, lottery, map};
@@ -104,6 +106,17 @@ const BOUNDS: &[(&str, Bound)] = &[
     ("Entry.erased_values", Times(MAX_WRITES)),
     ("ListEntriesResponse.entries", Bytes(LIST)),
     ("ListEntriesResponse.next_page_token", Bytes(KEY)),
+    ("AuthorEntriesProof.author_proof", Bytes(SIBLINGS + SHORT)),
+    ("AuthorEntriesProof.start", Bytes(SIBLINGS + SHORT)),
+    ("AuthorEntriesProof.newest", Bytes(SIBLINGS + SHORT)),
+    // The last page may exceed the limit. An entry without its body has at most 4 kB.
+    (
+        "AuthorEntriesProof.pages",
+        Bytes(author_entries::MAX_BYTES + 64 * SHORT),
+    ),
+    ("AuthorEntriesProof.epoch_changes", Bytes(MAX_CHANGES_BYTES)),
+    // A response has these pages instead of a proof.
+    ("ListAuthorEntriesResponse.pages", Bytes(0)),
     ("InclusionProof.path", Bytes(PATH)),
     (
         "BatchGetInclusionProofsResponse.proofs",
@@ -173,6 +186,11 @@ const BOUNDS: &[(&str, Bound)] = &[
         "ListResultsResponse.serials",
         Times(lottery::MAX_SERIALS as usize),
     ),
+    // One entry or the genesis, and proofs of authors and states. docs/reference/limits.md has the exception.
+    (
+        "GetLotteryRecordResponse.record",
+        Bytes(LIST + MAX_CHANGES_BYTES),
+    ),
     ("ListResultsResponse.next_page_token", Bytes(KEY)),
     ("CodeState.region", Bytes(200)),
     // Each proves a CodeState.
@@ -203,6 +221,7 @@ const BOUNDS: &[(&str, Bound)] = &[
         "KvPage.versions",
         Bytes(PAGE_BYTES + MAX_VALUE + SHORT + PAGE_VERSIONS * HEAD),
     ),
+    ("PastProof.bounds", Times(past::MAX_VERSIONS)),
     ("KvPage.erased_kinds", Bytes(SIBLINGS + SHORT)),
     ("KvPage.epoch_changes", Bytes(MAX_CHANGES_BYTES)),
     (
@@ -245,6 +264,10 @@ const BOUNDS: &[(&str, Bound)] = &[
     (
         "ListNamesResponse.name_hashes",
         Times(cairn_ledger::engine::index::names::MAX_NAMES),
+    ),
+    (
+        "ListPublicNamesResponse.names",
+        Bytes(cairn_ledger::engine::index::public_names::MAX_NAMES * (HEAD + MAX_NAME)),
     ),
     ("BatchGetEntriesResponse.entries", Bytes(LIST)),
     ("PreparedNode.institution", Bytes(200)),

@@ -16,14 +16,15 @@ use anyhow::Context as _;
 use cairn_load::LoadGenerator;
 use cairn_proto::http::{ROUTES, Route};
 
-use super::cpu;
 use super::load::Load;
+use super::{cpu, public_names};
 use crate::harness::cairn::args;
 use crate::harness::cluster::Cluster;
 use crate::scene::Scene;
 use crate::scene::health_codes::Order;
 use crate::steps::thousands;
 use requests::Requests;
+pub use requests::{narrow_prefix, now_ms};
 
 /// What the others are compared with.
 const STATUS: &str = "GetStatus";
@@ -38,10 +39,13 @@ fn name(route: &Route) -> &'static str {
     route.method.rsplit('/').next().unwrap_or_default()
 }
 
-/// All routes but those that take an entry.
+/// All routes but those that take an entry, and those of the inbox.
 fn reads() -> impl Iterator<Item = &'static Route> {
     let takes_entry = |route: &Route| route.request.fields.iter().any(|it| it.name == "entry");
-    ROUTES.iter().filter(move |route| !takes_entry(route))
+    let is_inbox = |route: &Route| route.method.starts_with("/cairn.v1.InboxService/");
+    ROUTES
+        .iter()
+        .filter(move |route| !takes_entry(route) && !is_inbox(route))
 }
 
 /// The read with this name.
@@ -75,6 +79,8 @@ pub async fn run(
         cpu::time_when_idle(cluster.pid(id).as_slice()).await;
     }
     let load = Load::for_codes(&scene, cluster, &codes).await?;
+    let author = hex::decode(scene.public(AUTHOR).await?)?;
+    public_names::wait_until_indexed(load.node.ports.grpc, author.into()).await?;
     let requests = Requests::new(&scene, &load, &codes, lottery, applicants).await?;
     let requests = Arc::new(requests);
 

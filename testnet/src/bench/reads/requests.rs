@@ -36,6 +36,8 @@ pub struct Requests {
     /// The leaves of the entries that write to the register.
     register_leaves: Vec<u64>,
     height: u64,
+    /// A time after the last write.
+    at_ms: u64,
     /// A certified checkpoint, as an auditor has saved it.
     checkpoint: Value,
     lottery: String,
@@ -50,6 +52,17 @@ pub struct Requests {
 /// A name of the register.
 pub fn name(number: u64) -> String {
     format!("licence/{number}")
+}
+
+/// A prefix that selects one of the first `count` names.
+pub fn narrow_prefix(rng: &Rng, count: u64) -> String {
+    // A small number is the beginning of many larger ones.
+    name(count / 2 + rng.below(count.div_ceil(2)))
+}
+
+pub fn now_ms() -> u64 {
+    let now = SystemTime::now().duration_since(UNIX_EPOCH);
+    now.unwrap_or_default().as_millis() as u64
 }
 
 impl Requests {
@@ -93,6 +106,7 @@ impl Requests {
             entries,
             register_leaves,
             height,
+            at_ms: now_ms(),
             checkpoint: checkpoint.context("an unreadable checkpoint")?,
             lottery,
             applicants: applicants.into(),
@@ -117,7 +131,12 @@ impl Requests {
             return self.signed(&rng);
         }
         let sample = |name: &str| Some((name.to_owned(), self.sample(name, &rng)?));
-        all.filter_map(|field| sample(field.name)).collect()
+        let mut fields = Map::from_iter(all.filter_map(|field| sample(field.name)));
+        // Most leaves are after the lottery, where its record has only the states.
+        if fields.contains_key("lottery_id") {
+            fields.remove("start_leaf");
+        }
+        fields
     }
 
     fn sample(&self, field: &str, rng: &Rng) -> Option<Value> {
@@ -138,6 +157,8 @@ impl Requests {
             "authority" => self.authority.clone().into(),
             "author" => hex::encode(author).into(),
             "name" => any_name().into(),
+            "at_ms" => self.at_ms.into(),
+            "prefix" => narrow_prefix(rng, self.codes.len() as u64).into(),
             "subject" => kv::name_hash(&author, &any_name()).to_string().into(),
             "name_hashes" => return batch("subject"),
             _ => return None,
@@ -149,8 +170,7 @@ impl Requests {
         let own = |_| rng.pick(&self.register_leaves).copied();
         let leaves = Vec::from_iter((0..BATCH).filter_map(own));
         let locations = Vec::from_iter(leaves.iter().map(|leaf| (*leaf, 0)));
-        let now = SystemTime::now().duration_since(UNIX_EPOCH);
-        let at_ms = now.unwrap_or_default().as_millis() as u64;
+        let at_ms = now_ms();
         let signed = own_values::request(&self.chain_id, &self.key, self.member, at_ms, &locations);
         let signed = signed.unwrap_or_default();
         let fields = [

@@ -114,7 +114,8 @@ fn every_public_read_is_answered_and_measured() {
     assert!(output.status.success(), "{text}");
     for route in &cairn_proto::http::ROUTES {
         let name = route.method.rsplit('/').next().unwrap();
-        let is_read = !["SubmitEntry", "CheckEntry"].contains(&name);
+        let is_read = !["SubmitEntry", "CheckEntry"].contains(&name)
+            && !route.method.contains("InboxService");
         assert_eq!(
             text.contains(&format!("\n{name} ")),
             is_read,
@@ -130,7 +131,12 @@ fn a_register_is_compared_with_documents_and_with_a_small_one() {
     let output = testnet(data.path(), &options);
     let text = printed(&output);
     assert!(output.status.success(), "{text}");
-    for part in ["put up to 1,200", "200 documents", "history against"] {
+    for part in [
+        "put up to 1,200",
+        "200 documents",
+        "narrow prefix",
+        "history against",
+    ] {
         assert!(text.contains(part), "{part}: {text}");
     }
     // A method that only fails has no answers.

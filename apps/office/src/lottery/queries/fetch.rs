@@ -4,7 +4,6 @@
 //! record ends at the block of its state. Which entries must be there is checked in `history`.
 
 use bytes::Bytes;
-use cairn_audit::lottery::record::kind_of;
 use cairn_audit::lottery::state::Proven;
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
@@ -13,10 +12,8 @@ use cairn_client::progress::Progress;
 use cairn_client::session::{Session, ledger_client};
 use cairn_client::streams::Blocks;
 use cairn_client::{authors, entries, form, terms};
-use cairn_ledger::apps::lottery::{ATTEMPT_NAMESPACE, UNCERTIFIED_NAMESPACE, attempt_key, others};
-use cairn_ledger::data::disclosure::is_in_lottery_record;
-use cairn_ledger::encoding::canonical;
-use cairn_ledger::engine::kinds;
+use cairn_ledger::apps::lottery::record::{self, kind_of};
+use cairn_ledger::apps::lottery::{ATTEMPT_NAMESPACE, UNCERTIFIED_NAMESPACE, others};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify;
 use cairn_proto::v1;
@@ -34,8 +31,7 @@ pub async fn fetch(
 ) -> Result<v1::LotteryFile, Failure> {
     let lottery = Proven::read(session, id).await?;
     let mut attempts = Vec::new();
-    for void in &lottery.state.voids {
-        let key = attempt_key(id, void.attempt);
+    for key in record::attempt_keys(id, &lottery.state) {
         let (receipt, _) = session.map_receipt(ATTEMPT_NAMESPACE, &key).await?;
         attempts.push(receipt);
     }
@@ -71,14 +67,7 @@ async fn entries_of(
     lottery: &Proven,
     progress: &dyn Progress,
 ) -> Result<Vec<Placed>, Failure> {
-    let kinds = kinds::all()
-        .map(|row| row.kind)
-        .filter(|kind| is_in_lottery_record(*kind));
-    let request = v1::ListLeavesRequest {
-        kinds: kinds.map(i32::from).collect(),
-        subject: lottery.id.to_bytes(),
-        ..Default::default()
-    };
+    let request = record::search(&lottery.id);
     let mut search = IndexSearch::new(session, &lottery.checkpoint, request, RequiredAnswers::One);
     let mut found = match search.entries(true, progress).await {
         Some(entries) => entries
@@ -125,11 +114,9 @@ async fn scan(
 
 /// Nodes of earlier releases admitted restricted entries of a lottery. A node that withholds one is honest.
 fn check_not_withheld(leaf: u64, signed: &v1::SignedEntry) -> Result<(), Failure> {
-    let envelope: v1::Envelope = canonical::decode(&signed.envelope).unwrap_or_default();
-    if envelope.visibility() == v1::Visibility::Public || !signed.body.is_empty() {
+    let Some(kind) = record::withheld_kind(signed) else {
         return Ok(());
-    }
-    let kind = envelope.kind();
+    };
     let failure = Failure::failed(format!(
         "the lottery cannot be checked from this listener: it needs the {} at leaf {leaf}, whose body is \
          withheld, because its author restricted it",

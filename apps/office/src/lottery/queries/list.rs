@@ -12,9 +12,8 @@ use cairn_client::nodes::Channel;
 use cairn_client::session::{Session, lottery_client};
 use cairn_ledger::apps::lottery::UNCERTIFIED_NAMESPACE;
 use cairn_ledger::apps::lottery::facts::LotteryFacts;
-use cairn_ledger::apps::lottery::others::{
-    self, OtherDraws, is_running, is_uncertified_draw, ran_beside,
-};
+use cairn_ledger::apps::lottery::others::{self, OtherDraws, is_running};
+use cairn_ledger::apps::lottery::record;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use tonic::Status;
@@ -58,8 +57,7 @@ pub async fn facts(session: &Session, lottery: &Proven) -> Result<LotteryFacts, 
 
 /// The ids of notary, registrar, institute and organiser.
 pub(crate) fn offices(lottery: &Proven) -> Result<[Bytes; 4], Failure> {
-    let (rules, organiser) = (lottery.rules()?, &lottery.state.organiser);
-    Ok([&rules.notary, &rules.registrar, &rules.institute, organiser].map(Bytes::clone))
+    Ok(record::offices(&lottery.state, lottery.rules()?))
 }
 
 /// The proven names of these authors.
@@ -115,9 +113,10 @@ async fn by_time_of_void(
 
 /// Those that ran beside this one and, if the map has no list for it, the uncertified draws.
 async fn unproven_beside(session: &Session, lottery: &Proven) -> Result<Vec<Proven>, Failure> {
-    let (state, has_list) = (&lottery.state, others::key(&lottery.state).is_some());
+    let state = &lottery.state;
+    let has_list = others::key(state).is_some();
     // The caveats say what the map's list omits.
-    if has_list && (!others::omits_concurrent(state) || session.has_only_replicas().await) {
+    if !others::may_omit_beside(state) || has_list && session.has_only_replicas().await {
         return Ok(Vec::new());
     }
     let opened_ms = async |lottery: &v1::LotteryState| {
@@ -125,9 +124,8 @@ async fn unproven_beside(session: &Session, lottery: &Proven) -> Result<Vec<Prov
         opening.map(|entry| entry.timestamp_ms)
     };
     let own = (state, opened_ms(state).await?);
-    let is_wanted = |other: &v1::LotteryState, opened_ms| {
-        !has_list && is_uncertified_draw(other) || ran_beside(own, (other, opened_ms))
-    };
+    let is_wanted =
+        |other: &v1::LotteryState, opened_ms| others::omits_beside(own, (other, opened_ms));
     let organiser = authors::name(session, &state.organiser).await?;
     let mut found = Vec::new();
     for other in of_organiser(session, &organiser, &lottery.id, |it| is_wanted(it, 0)).await? {

@@ -116,6 +116,97 @@ fn all_pages_of_names_together_are_the_first_versions_however_far_the_index_is_b
 }
 
 #[test]
+fn public_names_are_listed_by_prefix_once_they_are_indexed_and_restricted_names_never_are() {
+    let mut ledger = edition_10();
+    let author = public(HEALTH);
+    let first = named_value_of(&ledger, &public_row("b/first", 1, "value"));
+    ledger.submit(first).unwrap();
+    let rows = [
+        restricted_row("b/secret", 1, "value"),
+        restricted_row("b/opened", 1, "value"),
+    ];
+    record(&mut ledger, &rows);
+    record(&mut ledger, &numbered_rows(30));
+    let abandoned = ledger.clone();
+    record(
+        &mut ledger,
+        &[
+            public_row("b/opened", 2, "value"),
+            public_row("a", 1, "value"),
+        ],
+    );
+    let approved = transaction_draft(&ledger, LAB, &[public_row("b/other", 1, "value")]);
+    ledger
+        .submit(signed(&ledger, approved, LAB, &[NOTARY]))
+        .unwrap();
+
+    let list =
+        |ledger: &Ledger, records: &MemoryState, author: &Bytes, prefix: &str, after: &str| {
+            let index = Index {
+                records,
+                indexed: 0,
+                state: &ledger.state,
+            };
+            let request = v1::ListPublicNamesRequest {
+                author: author.clone(),
+                prefix: prefix.to_owned(),
+                after: after.to_owned(),
+                tree_size: 0,
+            };
+            let found = index
+                .list_public_names(&request, ledger.tip().header.tree_size)
+                .unwrap();
+            (found.names.map(|names| names.join(" ")), found.is_behind)
+        };
+    let index_batch = |ledger: &Ledger, records: &mut MemoryState| {
+        let index = Index {
+            records: &*records,
+            indexed: 0,
+            state: &ledger.state,
+        };
+        let batch = index.public_name_records(&author).unwrap();
+        assert!(batch.iter().all(|(key, _)| !contains(key, "secret")));
+        records.commit(batch);
+    };
+    let names = |names: &str| Some(names.to_owned());
+    let mut records = MemoryState::default();
+    assert_eq!(list(&ledger, &records, &author, "b/", ""), (None, true));
+    index_batch(&ledger, &mut records);
+    assert_eq!(
+        list(&ledger, &records, &author, "b/", ""),
+        (names("b/first b/opened"), true)
+    );
+    index_batch(&ledger, &mut records);
+    assert_eq!(
+        list(&ledger, &records, &author, "b/", ""),
+        (names("b/first b/opened"), false)
+    );
+    assert_eq!(
+        list(&ledger, &records, &author, "b/", "b/first").0,
+        names("b/opened")
+    );
+    assert_eq!(
+        list(&ledger, &records, &public(LAB), "", "").0,
+        names("b/other")
+    );
+    assert_eq!(
+        list(&ledger, &records, &public(NOTARY), "", "").0,
+        names("")
+    );
+
+    // Another history has other names at leaves that the stored position has passed.
+    let mut other = abandoned;
+    for name in ["c/1", "c/2"] {
+        record(&mut other, &[public_row(name, 1, "value")]);
+    }
+    index_batch(&other, &mut records);
+    assert_eq!(
+        list(&other, &records, &author, "c/", "").0,
+        names("c/1 c/2")
+    );
+}
+
+#[test]
 fn a_search_by_name_hash_finds_every_version_or_says_that_it_would_omit_one() {
     let (ledger, leaves) = grown();
     let all = leaves.len() as u64;

@@ -8,6 +8,7 @@ use cairn_ledger::chain::Chain;
 use cairn_proto::schema::Described;
 use cairn_proto::v1;
 use cairn_proto::v1::code_status_service_server::CodeStatusService;
+use cairn_proto::v1::inbox_service_server::InboxService;
 use cairn_proto::v1::index_service_server::IndexService;
 use cairn_proto::v1::kv_service_server::KvService;
 use cairn_proto::v1::ledger_service_server::LedgerService;
@@ -115,6 +116,11 @@ impl HttpApi {
         );
         self.add(
             api,
+            |api, request| api.list_author_entries(request),
+            |presenter, _, response| presenter.author_entries(response),
+        );
+        self.add(
+            api,
             |api, request| api.get_block(request),
             |_, _, response| entries::block(response),
         );
@@ -147,6 +153,11 @@ impl HttpApi {
             api,
             |api, request| api.get_applicant_proof(request),
             |presenter, _, response| presenter.applicant(response),
+        );
+        self.add(
+            api,
+            |api, request| api.get_lottery_record(request),
+            |presenter, _, response| presenter.lottery_record(response),
         );
     }
 
@@ -182,16 +193,28 @@ impl HttpApi {
             |api, request| api.list_versions(request),
             |presenter, _, response| presenter.versions(response),
         );
+        self.add(
+            api,
+            |api, request| api.get_past_value(request),
+            Presenter::past_value,
+        );
     }
 
     pub fn add_index(&mut self, api: &Arc<impl IndexService>) {
         self.add(api, |api, request| api.list_leaves(request), plain);
         self.add(api, |api, request| api.list_names(request), plain);
+        self.add(api, |api, request| api.list_public_names(request), plain);
         self.add(
             api,
             |api, request| api.batch_get_entries(request),
             |_, _, response| entries::batch(response),
         );
+    }
+
+    pub fn add_inbox(&mut self, api: &Arc<impl InboxService>) {
+        self.add(api, |api, request| api.send_message(request), plain);
+        self.add(api, |api, request| api.list_messages(request), plain);
+        self.add(api, |api, request| api.get_message(request), plain);
     }
 
     fn add<Api, In, Out>(

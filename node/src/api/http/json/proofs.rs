@@ -3,9 +3,11 @@
 
 use std::sync::Arc;
 
+use base64::Engine as _;
+use base64::prelude::BASE64_STANDARD;
 use bytes::Bytes;
 use cairn_json::certificate::{CertificateFacts, ConsistencyFacts};
-use cairn_json::kv::{NameFacts, RegisterFacts};
+use cairn_json::kv::{NameFacts, PastFacts, RegisterFacts};
 use cairn_json::lottery::ApplicantFacts;
 use cairn_json::map::{MapFacts, code_facts};
 use cairn_json::responses::{
@@ -13,23 +15,26 @@ use cairn_json::responses::{
 };
 use cairn_json::write;
 use cairn_ledger::apps::health_codes::code;
+use cairn_ledger::apps::kv::past::Question;
 use cairn_ledger::apps::lottery::check::check_applicant;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::data::map;
 use cairn_ledger::data::records::{self, Bodies};
+use cairn_ledger::encoding::canonical;
 use cairn_ledger::runtime::signers;
 use cairn_ledger::verify::facts::ValueStatus;
 use cairn_ledger::verify::{self, VerifiedValue, consistency};
 use cairn_proto::schema::Described;
 use cairn_proto::v1;
+use cairn_reads::lottery_record;
 use prost::Message;
 use serde::Serialize;
 use serde_json::Value;
 use tonic::Status;
 
 use super::content::{Content, MAX_VALUES, fields};
-use crate::api::errors::{self, unreadable};
+use crate::api::errors::{self, invalid, unreadable};
 use crate::backend::{Backend, Views as _};
 
 /// Presents this node's own responses, at the node's current time.
@@ -66,6 +71,58 @@ impl Presenter {
         };
         let facts = self.name(&proof)?;
         self.with_proof(&response, "proof", &self.kv_file(proof), Some(facts))
+    }
+
+    pub(super) fn past_value(
+        &self,
+        request: &v1::GetPastValueRequest,
+        mut response: v1::GetPastValueResponse,
+    ) -> Result<Content, Status> {
+        let mut proof = response.proof.take().unwrap_or_default();
+        for page in proof.versions.iter_mut().flat_map(|name| &mut name.pages) {
+            self.complete(&mut page.epoch_changes, page.checkpoint.as_ref());
+        }
+        let past = verify::past(&self.chain, &proof).map_err(|error| unreadable(&error))?;
+        let facts = PastFacts::of(&past, Question::of(request));
+        let file = verify::past_file(&self.chain, proof);
+        self.with_proof(&response, "proof", &file, Some(facts))
+    }
+
+    /// The response has no facts, because the proof may need the pages of later responses.
+    pub(super) fn author_entries(
+        &self,
+        mut response: v1::ListAuthorEntriesResponse,
+    ) -> Result<Content, Status> {
+        let Some(mut proof) = response.proof.take() else {
+            return fields(&response, MAX_VALUES).map(Content::from);
+        };
+        self.complete(&mut proof.epoch_changes, proof.checkpoint.as_ref());
+        let text = file_text(&verify::author_entries_file(&self.chain, proof))?;
+        if !self.wants_file {
+            let mut fields = fields(&response, MAX_VALUES)?;
+            fields["proof"] = text.into();
+            return Ok(fields.into());
+        }
+        if response.next_before_page > 0 {
+            let problem =
+                "this list needs several responses; request JSON, and follow next_before_page";
+            return Err(invalid("Accept", problem));
+        }
+        Ok(Content::ProofFile(text))
+    }
+
+    /// The record is Base64 text, because the rows of a roster would be too many values.
+    pub(super) fn lottery_record(
+        &self,
+        mut response: v1::GetLotteryRecordResponse,
+    ) -> Result<Content, Status> {
+        let mut record = response.record.take().unwrap_or_default();
+        lottery_record::for_each_proof(&mut record, |changes, checkpoint| {
+            self.complete(changes, checkpoint);
+        });
+        let mut fields = fields(&response, MAX_VALUES)?;
+        fields["record"] = BASE64_STANDARD.encode(canonical::encode(&record)).into();
+        Ok(fields.into())
     }
 
     pub(super) fn map_value(
@@ -192,8 +249,7 @@ impl Presenter {
         file: &v1::ProofFile,
         facts: Option<M::Facts>,
     ) -> Result<Content, Status> {
-        let text = String::from_utf8(verify::write_file(file).into())
-            .map_err(|error| unreadable(&error))?;
+        let text = file_text(file)?;
         if self.wants_file {
             return Ok(Content::ProofFile(text));
         }
@@ -279,6 +335,10 @@ impl Presenter {
         let entry = records::read_entry(&*view, leaf, Bodies::Public).ok()??;
         Some(entry.entry?.body)
     }
+}
+
+fn file_text(file: &v1::ProofFile) -> Result<String, Status> {
+    String::from_utf8(verify::write_file(file).into()).map_err(|error| unreadable(&error))
 }
 
 fn json<M: WithFacts>(fields: Value, facts: Option<M::Facts>) -> Content {

@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 use cairn_json::read;
+use cairn_ledger::data::inbox::MAX_MESSAGE_BYTES;
 use cairn_ledger::entry;
 use cairn_proto::http::{ROUTES, Route};
 use cairn_proto::schema::{Described as _, Field, Kind, Schema};
@@ -124,15 +125,24 @@ impl RoutedRequest {
         largest_entry: usize,
     ) -> Result<tonic::Request<Bytes>, Status> {
         let mut fields = self.fields.clone();
+        let is_inbox_message = std::ptr::eq(self.route.request, v1::SendMessageRequest::schema());
         if self.has_body() {
-            // Base64 and line feeds add a little more than a third.
-            let max = largest_entry / 2 * 3 + MAX_JSON;
+            let max = if is_inbox_message {
+                2 * MAX_MESSAGE_BYTES + MAX_JSON
+            } else {
+                // Base64 and line feeds add a little more than a third.
+                largest_entry / 2 * 3 + MAX_JSON
+            };
             let body = match read_body(body, max).await {
                 Err(status) if is_too_large(&status) => return Err(too_long(max)),
                 body => body?,
             };
             if !body.is_empty() {
-                fields.extend(body_fields(&body)?);
+                fields.extend(if is_inbox_message {
+                    inbox_fields(&body)?
+                } else {
+                    body_fields(&body)?
+                });
             }
         }
         // This request is a saved response, which has further fields.
@@ -148,6 +158,8 @@ impl RoutedRequest {
         // The same limits as over gRPC.
         let max = if self.route.method.starts_with("/cairn.v1.LedgerService/") {
             largest_entry + MAX_REQUEST
+        } else if is_inbox_message {
+            MAX_MESSAGE_BYTES + MAX_REQUEST
         } else {
             MAX_REQUEST
         };
@@ -271,7 +283,6 @@ fn value(field: &Field, text: &str) -> Value {
 
 /// The fields in the body of a request: JSON, or the file of a signed entry.
 fn body_fields(body: &Bytes) -> Result<Map<String, Value>, Status> {
-    let malformed = |detail: &dyn std::fmt::Display| invalid("the request's body", detail);
     let is_json = body.trim_ascii_start().starts_with(b"{");
     if !is_json && body.windows(DRAFT.len()).any(|window| window == DRAFT) {
         let entry = entry::draft_bytes(body).map_err(|error| malformed(&error))?;
@@ -281,6 +292,25 @@ fn body_fields(body: &Bytes) -> Result<Map<String, Value>, Status> {
     if body.len() > MAX_JSON {
         return Err(too_long(MAX_JSON));
     }
+    json_fields(body)
+}
+
+/// The fields of a request with a message for the inbox. The message's hex digits do not count against [`MAX_JSON`].
+/// The number of values is still limited, because other characters separate the values.
+fn inbox_fields(body: &Bytes) -> Result<Map<String, Value>, Status> {
+    if body.iter().filter(|byte| !byte.is_ascii_hexdigit()).count() > MAX_JSON {
+        return Err(too_large(format!(
+            "the body has more than {MAX_JSON} bytes besides hex digits"
+        )));
+    }
+    json_fields(body)
+}
+
+fn malformed(detail: &dyn std::fmt::Display) -> Status {
+    invalid("the request's body", detail)
+}
+
+fn json_fields(body: &Bytes) -> Result<Map<String, Value>, Status> {
     match serde_json::from_slice(body) {
         Ok(Value::Object(fields)) => Ok(fields),
         Ok(_) => Err(malformed(&"must be a JSON object, or a draft file")),
@@ -398,9 +428,7 @@ mod tests {
                 let row = crate::api::methods::Method::at(&path).unwrap();
                 let public = row.admit(crate::api::Callers::Public).is_ok();
                 let offered = ROUTES.iter().any(|route| route.method == path);
-                // Its messages have signatures over protobuf bytes, which JSON does not simplify.
-                let is_signed = service.name() == "InboxService";
-                assert_eq!(offered, public && !is_stream && !is_signed, "{path}");
+                assert_eq!(offered, public && !is_stream, "{path}");
             }
         }
     }

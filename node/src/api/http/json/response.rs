@@ -28,7 +28,7 @@ pub(super) fn response(code: StatusCode, kind: &'static str, body: Bytes) -> Res
     headers.insert(VARY, HeaderValue::from_static("accept, cairn-max-age"));
     // Any page may read what is public.
     headers.insert(ACCESS_CONTROL_ALLOW_ORIGIN, HeaderValue::from_static("*"));
-    let exposed = HeaderValue::from_static("retry-after");
+    let exposed = HeaderValue::from_static("retry-after, cairn-member");
     headers.insert(ACCESS_CONTROL_EXPOSE_HEADERS, exposed);
     answer
 }

@@ -37,10 +37,14 @@ const MAX_WAITING: usize = 500;
 An entry must match all filters. If you repeat --author, --approver, --signer or --kind, an entry
 has to match only one of that flag's values.
 
-A single node cannot hide an entry from the list. If --node specifies the nodes of two institutions,
-the command merges the indexes of those nodes. Otherwise the command reads and verifies all blocks
-in the period. It also reads all blocks to list rejected entries, and with --as-object. Reading all
-blocks of a large ledger is slow, so specify a period.
+A single node cannot hide an entry from the list. From edition 11 on, the ledger has a log of each
+author's entries. With --author, --approver or --signer, one node then proves that the list is
+complete, and the command reads only the blocks with those entries.
+
+For other searches, and for entries from before edition 11, the command merges the indexes of two
+institutions if --node specifies their nodes. Otherwise the command reads and verifies all blocks
+in the period. It always reads all blocks to list rejected entries. Reading all blocks of a large
+ledger is slow, so specify a period.
 
 The last line on stderr reports whether the list is complete, and how that is known.
 
@@ -94,11 +98,11 @@ pub struct List {
     #[arg(long)]
     with_body: bool,
     /// With -o json, print one object that contains the entries and states whether the list is proven to be
-    /// complete
+    /// complete. Implies --no-index
     #[arg(long, conflicts_with = "format")]
     as_object: bool,
-    /// Read all blocks in the period, which proves that the list is complete. By default, the command trusts
-    /// that at least one of two institutions' indexes is complete
+    /// Prove that the list is complete, even if that means reading all blocks in the period. By default, a search
+    /// that the authors' logs do not cover trusts that at least one of two institutions' indexes is complete
     #[arg(long)]
     no_index: bool,
     /// Use the indexes of two institutions even with --as-object. The field "complete" is then proven only if
@@ -173,6 +177,9 @@ struct Whole {
     complete: bool,
     /// The institutions whose indexes say so. Empty: it is proven.
     indexes: Vec<String>,
+    /// From this leaf on, the authors' logs prove it, and `indexes` applies only to earlier entries.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    proven_from_leaf: Option<u64>,
     /// Whether the limit has cut the list.
     truncated: bool,
     certificate: Certificate,
@@ -256,6 +263,7 @@ impl List {
                 entries: listed,
                 complete: !tally.is_truncated && filter.is_provable(),
                 indexes: search.indexes().to_vec(),
+                proven_from_leaf: search.proven_from_leaf(),
                 truncated: tally.is_truncated,
                 certificate: Certificate::of(search.checkpoint()),
             };
@@ -410,7 +418,18 @@ impl Tally {
             leaf if since.is_empty() => format!(" from leaf {leaf}"),
             leaf => format!(" and from leaf {leaf}"),
         };
-        format!("{found}: {complete}{since}{from} {end}{except}")
+        let earlier = match search.proven_from_leaf() {
+            None | Some(0) => String::new(),
+            Some(leaf) if search.indexes().is_empty() => {
+                format!(
+                    "; the authors' logs begin at leaf {leaf}, so all earlier blocks of the period were read"
+                )
+            }
+            Some(leaf) => {
+                format!("; from leaf {leaf} on, the authors' logs prove that without the indexes")
+            }
+        };
+        format!("{found}: {complete}{since}{from} {end}{except}{earlier}")
     }
 }
 

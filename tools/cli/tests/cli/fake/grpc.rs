@@ -85,6 +85,7 @@ service! {
     watch_checkpoints: WatchCheckpointsRequest => Stream<v1::WatchCheckpointsResponse>,
     get_entry: GetEntryRequest => v1::GetEntryResponse,
     list_entries: ListEntriesRequest => v1::ListEntriesResponse,
+    list_author_entries: ListAuthorEntriesRequest => v1::ListAuthorEntriesResponse,
     get_inclusion_proof: GetInclusionProofRequest => v1::GetInclusionProofResponse,
     batch_get_inclusion_proofs: BatchGetInclusionProofsRequest => v1::BatchGetInclusionProofsResponse,
     get_consistency_proof: GetConsistencyProofRequest => v1::GetConsistencyProofResponse,
@@ -100,6 +101,7 @@ service! {
     get_lottery: GetLotteryRequest => v1::GetLotteryResponse,
     list_lotteries: ListLotteriesRequest => v1::ListLotteriesResponse,
     get_applicant_proof: GetApplicantProofRequest => v1::GetApplicantProofResponse,
+    get_lottery_record: GetLotteryRecordRequest => v1::GetLotteryRecordResponse,
     list_results: ListResultsRequest => v1::ListResultsResponse,
 }
 
@@ -129,6 +131,7 @@ service! {
     IndexService {}
     list_leaves: ListLeavesRequest => v1::ListLeavesResponse,
     list_names: ListNamesRequest => v1::ListNamesResponse,
+    list_public_names: ListPublicNamesRequest => v1::ListPublicNamesResponse,
     batch_get_entries: BatchGetEntriesRequest => v1::BatchGetEntriesResponse,
 }
 
@@ -136,6 +139,7 @@ service! {
     KvService {}
     get_value: GetValueRequest => v1::GetValueResponse,
     list_versions: ListVersionsRequest => v1::ListVersionsResponse,
+    get_past_value: GetPastValueRequest => v1::GetPastValueResponse,
     batch_get_versions: BatchGetVersionsRequest => v1::BatchGetVersionsResponse,
     batch_get_values: BatchGetValuesRequest => v1::BatchGetValuesResponse,
     batch_get_own_bodies: BatchGetOwnBodiesRequest => v1::BatchGetOwnBodiesResponse,

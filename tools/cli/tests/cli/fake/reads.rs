@@ -3,6 +3,7 @@
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};
 
+use bytes::Bytes;
 use cairn_client::system::now_ms;
 use cairn_ledger::apps::kv::prove::next_version;
 use cairn_ledger::data::log::{LogError, TileCache};
@@ -11,10 +12,13 @@ use cairn_ledger::data::{map, records};
 use cairn_ledger::engine::inbox_access::Denied;
 use cairn_ledger::engine::index::Index;
 use cairn_ledger::engine::own_values;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use cairn_reads::index::MemberIndex;
-use cairn_reads::{CertifiedView, History, ReadError, blocks, code, index, kv, log, lottery};
+use cairn_reads::{
+    CertifiedView, History, ReadError, blocks, code, index, kv, log, lottery, lottery_record,
+};
 use ed25519_dalek::SigningKey;
 use tonic::Code;
 
@@ -98,6 +102,9 @@ impl MemberIndex for Backend {
         };
         Some(search(&index, &self.ledger.chain.id, &key(self.member)).unwrap())
     }
+
+    /// This node stores no index, so it lists only registers that one request can read.
+    fn index_public_names(&self, _: &Bytes) {}
 }
 
 /// The result of a read that only yields, and waits for nothing.
@@ -150,6 +157,13 @@ impl Backend {
         self.read(0, |view| {
             finished(log::list_entries(view, &request, self.bodies))
         })
+    }
+
+    pub fn list_author_entries(
+        &self,
+        request: v1::ListAuthorEntriesRequest,
+    ) -> Answer<v1::ListAuthorEntriesResponse> {
+        self.read(0, |view| log::list_author_entries(view, &request))
     }
 
     pub fn get_inclusion_proof(
@@ -205,6 +219,16 @@ impl Backend {
         self.read(0, |view| lottery::get_applicant_proof(view, &request))
     }
 
+    /// A part has only a few entries.
+    pub fn get_lottery_record(
+        &self,
+        request: v1::GetLotteryRecordRequest,
+    ) -> Answer<v1::GetLotteryRecordResponse> {
+        self.read(0, |view| {
+            lottery_record::get_lottery_record(view, self, &self.ledger.chain, &request, 4_000)
+        })
+    }
+
     pub fn list_results(&self, request: v1::ListResultsRequest) -> Answer<v1::ListResultsResponse> {
         self.read(0, |view| lottery::list_results(view, &request))
     }
@@ -234,6 +258,23 @@ impl Backend {
 
     pub fn list_names(&self, request: v1::ListNamesRequest) -> Answer<v1::ListNamesResponse> {
         self.read(0, |view| index::list_names(view, self, &request))
+    }
+
+    pub fn list_public_names(
+        &self,
+        request: v1::ListPublicNamesRequest,
+    ) -> Answer<v1::ListPublicNamesResponse> {
+        self.read(0, |view| index::list_public_names(view, self, &request))
+    }
+
+    pub fn get_past_value(
+        &self,
+        request: v1::GetPastValueRequest,
+    ) -> Answer<v1::GetPastValueResponse> {
+        self.read(request.min_tree_size, |view| {
+            let epochs = Epochs::follow(&self.ledger.chain, &view.epoch_changes).unwrap();
+            kv::get_past_value(view, &epochs, self, &request, self.bodies)
+        })
     }
 
     pub fn get_value(&self, request: v1::GetValueRequest) -> Answer<v1::GetValueResponse> {

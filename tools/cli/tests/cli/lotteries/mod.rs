@@ -7,6 +7,7 @@
 mod changes;
 mod forms;
 mod influence;
+mod parts;
 mod relays;
 
 use std::path::{Path, PathBuf};

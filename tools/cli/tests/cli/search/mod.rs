@@ -1,7 +1,9 @@
 //! Auditors' queries: `lists` of entries and authors, `reports`, and proofs as `grpcurl` prints them. `lies`
-//! has nodes that hide something, and `indexes` the searches that skip blocks. `saved_responses` has real responses of
+//! has nodes that hide something, and `indexes` the searches that skip blocks. `author_logs` has
+//! the searches by author that one node proves. `saved_responses` has real responses of
 //! every call, and `consistency` the proof that a log extends an earlier one.
 
+mod author_logs;
 mod consistency;
 pub mod grpcurl;
 pub mod indexes;

@@ -1,7 +1,7 @@
 //! The table of lotteries, and the acts that can change who wins what.
 
-use cairn_audit::lottery::record::kind_of;
 use cairn_client::text::many;
+use cairn_ledger::apps::lottery::record::kind_of;
 use cairn_ledger::apps::lottery::unit::plain_name;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, ChoiceResult, EntryKind, RulingDecision};

@@ -38,12 +38,28 @@ const NOT_WALKED: &[(&str, &str)] = &[
         "clients ask for the same proof with GetMapProof",
     ),
     (
+        "GetLotteryRecord",
+        "clients assemble the same record from entries and proofs",
+    ),
+    (
+        "GetPastValue",
+        "no job here asks for the past: see kv/",
+    ),
+    (
         "GetStatus",
         "clients ask for the same proof with GetMapProof",
     ),
     (
+        "ListAuthorEntries",
+        "it needs edition 11, and the proof is verified as a file",
+    ),
+    (
         "ListNames",
         "a listing says how many indexes have responded: see kv/names.rs",
+    ),
+    (
+        "ListPublicNames",
+        "a listing that uses it says that it may be incomplete",
     ),
     (
         "StreamState",
