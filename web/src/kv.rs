@@ -3,7 +3,7 @@
 use cairn_ledger::apps::kv::{self, Put};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify::facts::{ValueStatus, not_shown};
-use cairn_ledger::verify::{self, VerifiedName, Version};
+use cairn_ledger::verify::{self, Content, DeletionReason, VerifiedName, Version};
 use cairn_proto::v1;
 use prost::Message as _;
 use wasm_bindgen::prelude::*;
@@ -70,7 +70,7 @@ impl Named {
         numbers(&self.0.versions)
     }
 
-    /// Whether the value at this place is "present", "withheld" or "erased".
+    /// Whether the value at this place is "present", "withheld", "erased" or "deleted".
     pub fn state(&self, at: usize) -> Option<String> {
         Some(self.0.versions.get(at)?.content.key().to_owned())
     }
@@ -78,6 +78,11 @@ impl Named {
     /// The value at this place, if it is present.
     pub fn value(&self, at: usize) -> Option<Vec<u8>> {
         Some(self.0.versions.get(at)?.content.value()?.to_vec())
+    }
+
+    /// The reason for the deletion at this place, which may be empty. None if it is withheld or erased.
+    pub fn reason(&self, at: usize) -> Option<String> {
+        reason(&self.0.versions, at)
     }
 
     /// The keys of what the proof does not show.
@@ -125,6 +130,11 @@ impl Latest {
         Some(self.versions.get(at)?.content.value()?.to_vec())
     }
 
+    /// As `Named.reason`.
+    pub fn reason(&self, at: usize) -> Option<String> {
+        reason(&self.versions, at)
+    }
+
     /// The key of the standing of the value that the entry at `leaf` has put under the name at this place.
     pub fn standing(&self, at: usize, leaf: f64) -> Option<String> {
         let before = self.found.iter().take(at).filter(|found| **found == 1);
@@ -139,6 +149,13 @@ impl Latest {
     #[wasm_bindgen(getter)]
     pub fn certificate(&self) -> Certificate {
         self.certificate.clone()
+    }
+}
+
+fn reason(versions: &[Version], at: usize) -> Option<String> {
+    match &versions.get(at)?.content {
+        Content::Deleted(DeletionReason::Given(reason)) => Some(reason.clone()),
+        _ => None,
     }
 }
 

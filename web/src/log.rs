@@ -76,23 +76,32 @@ pub struct Write {
     /// The exact name, which is not escaped, if it was presented.
     #[wasm_bindgen(readonly)]
     pub name: Option<String>,
-    /// The value, if it was presented.
+    /// The value, if it was presented. A deletion has none.
     #[wasm_bindgen(readonly)]
     pub value: Option<Vec<u8>>,
+    /// Whether the write deletes the name.
+    #[wasm_bindgen(readonly, js_name = isDeletion)]
+    pub is_deletion: bool,
+    /// The reason for a deletion, which is not escaped and may be empty, if it was presented.
+    #[wasm_bindgen(readonly)]
+    pub reason: Option<String>,
 }
 
 impl From<RecordedWrite> for Write {
     fn from(write: RecordedWrite) -> Write {
-        let content = write
-            .content
-            .map(|named| (named.name, named.value.to_vec()));
-        let (name, value) = content.unzip();
+        let (name, value, reason) = match write.content {
+            Some(named) if write.is_deletion => (Some(named.name), None, Some(named.reason)),
+            Some(named) => (Some(named.name), Some(named.value.to_vec()), None),
+            None => (None, None, None),
+        };
         Write {
             name_hash: write.name_hash.to_string(),
             version: write.version.map(|version| version as f64),
             is_public: write.is_public,
             name,
             value,
+            is_deletion: write.is_deletion,
+            reason,
         }
     }
 }

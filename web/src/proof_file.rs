@@ -53,6 +53,12 @@ impl ProofFile {
         self.file.consistency.is_some()
     }
 
+    /// Whether it proves a past value, or a complete list of entries or acts. No method verifies all of such a proof.
+    #[wasm_bindgen(getter, js_name = isAboutPeriod)]
+    pub fn is_about_period(&self) -> bool {
+        self.file.past.is_some() || self.file.author_entries.is_some() || self.file.acts.is_some()
+    }
+
     /// The result of the applicant whom it is about.
     pub fn standing(&self, now_ms: f64) -> Result<Option<ApplicantResult>, JsError> {
         let proof = self.file.applicant.clone();
@@ -212,5 +218,13 @@ mod tests {
         assert!(file.standing(0.0).is_ok_and(|standing| standing.is_none()));
         assert!(file.value().is_ok_and(|value| value.is_none()));
         assert!(file.entry().is_ok_and(|entry| entry.is_some()));
+    }
+
+    #[test]
+    fn a_file_with_acts_is_left_to_the_cli() {
+        let mut file = ProofFile::read(RECEIPT, "").unwrap();
+        assert!(!file.is_about_period());
+        file.file.acts = Some(v1::ActRange::default());
+        assert!(file.is_about_period());
     }
 }

@@ -273,6 +273,30 @@ export function register(world) {
     }
   });
 
+  test("a deleted licence is shown as withdrawn before anything else, also in its entries and in a proof file", async (t) => {
+    const { net } = world;
+    const author = await publicKey("registrar");
+    const { leaf_index: issued } = await put("registrar", "closed", "valid", "--public");
+    const { leaf_index: deleted } = await net.cairn("kv", "delete", "closed", "--reason", "<b>shop closed", "--key", key("registrar"));
+    const page = await open(await device(t), address("closed", author));
+    await says(page, /“closed”WithdrawnThe office withdrew this number on .*Reason: “<b>shop closed”.*Version 1 \(replaced\)“valid”/);
+    assert.ok(await isOnScreen(page, ".withdrawn"));
+    assert.equal(await page.locator(".latest").count(), 0);
+    assert.equal(await page.getByText("“valid”").isVisible(), false);
+    assert.deepEqual(await barriers(page), []);
+    await shot(page, "licence-withdrawn", true);
+
+    await page.goto(`${first()}/#/entry/${issued}`);
+    await says(page, /Withdrawn.*shop closed.*version 2 has withdrawn the name.*“valid”/);
+    await page.goto(`${first()}/#/entry/${deleted}`);
+    await says(page, /Withdrawn.*latest version of its name.*A withdrawal of the name/);
+    assert.deepEqual(page.errors, []);
+
+    const { proof } = await (await fetch(`${first()}/api/v1/kv/${author}?name=closed`)).json();
+    const offline = await open(await device(t, "zh-CN"), `${pathToFileURL("dist/index.html")}#/check`);
+    assert.match(await (await choose(offline, net.write("closed.proof", proof))).textContent(), /已撤销.*理由：“<b>shop closed”.*的情况/);
+  });
+
   test("a proof file says first that its value may no longer hold, and a withheld value is not absent", async (t) => {
     const { net } = world;
     const { leaf_index } = await put("author-1", "licence/17", "<b>valid", "--public");

@@ -17,7 +17,6 @@
 //! | | `gate` | trust files and policies, with which gates verify passes; a running gate |
 //! | registers | `kv` | imports a list into a register, and exports a register as a list |
 //! | all three | `inbox` | drafts and tags that travel through the nodes |
-//! | | `draft_changes` | what has happened since a draft was written |
 //! | | `erasure` | the erasure of the bodies of a kind, or of single versions in a register |
 //! | | `files` | files that the applications share |
 //! | | `print` | sheets, QR codes, and the address of the web UI in links |
@@ -25,7 +24,6 @@
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
 pub mod code;
-pub mod draft_changes;
 pub mod erasure;
 mod files;
 pub mod gate;

@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 
 use cairn_client::drafts;
 use cairn_client::failure::{Failure, FailureKind};
-use cairn_client::kv::{self, Content, ReadOptions, Version};
+use cairn_client::kv::{self, ReadOptions, Version};
 use cairn_client::session::Session;
 use cairn_client::submit::{entry_id, reject_reason};
 use cairn_ledger::apps::kv::recorded::{self, RecordedWrite};
@@ -15,6 +15,8 @@ use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use futures::{StreamExt as _, TryStreamExt as _, stream};
+
+use crate::register_conditions::{self, Condition};
 
 /// How much of a replaced value is shown, in bytes. A new value is always shown in full.
 const MAX_REPLACED_BYTES: usize = 2_048;
@@ -28,9 +30,9 @@ const IN_FLIGHT: usize = 16;
 /// One write of a draft.
 #[derive(Debug, Clone)]
 pub struct Write {
-    /// Its place in the entry, and whether it is public.
+    /// Its place in the entry, whether it is public, and whether it is a deletion.
     pub recorded: RecordedWrite,
-    /// Its name, version and value.
+    /// Its name, its version, and its value or the reason for the deletion.
     pub content: v1::NamedValue,
     /// What it replaces.
     pub replaces: Replaces,
@@ -49,6 +51,8 @@ pub enum Replaces {
     Recorded,
     /// The latest version has this number, or the name has none, and the write expects another version.
     Conflict(u64),
+    /// The write is a deletion, and the name has no version or is deleted already.
+    NothingToDelete,
 }
 
 /// The writes of a draft, sorted by name. Drafts of other kinds have none.
@@ -84,7 +88,7 @@ pub async fn with_replaced(
     };
     let id = entry_id(entry);
     for (write, latest) in writes.iter_mut().zip(versions) {
-        write.replaces = Replaces::of(&id, write.content.version, latest);
+        write.replaces = Replaces::of(&id, write, latest);
     }
     Ok(writes)
 }
@@ -110,15 +114,55 @@ pub async fn conflicts(
     entry: &v1::SignedEntry,
 ) -> Result<Option<String>, Failure> {
     let mut writes = with_replaced(session, entry).await?;
+    let is_in_vain = |write: &mut Write| matches!(write.replaces, Replaces::NothingToDelete);
+    let in_vain = Vec::from_iter(writes.extract_if(.., is_in_vain));
     writes.retain(|write| matches!(write.replaces, Replaces::Conflict(_)));
-    Ok((!writes.is_empty()).then(|| format!("another entry has written {} first", names(&writes))))
+    let mut conditions = register_conditions::with_status(session, entry).await?;
+    conditions.retain(Condition::fails);
+
+    let mut reasons = Vec::new();
+    if !writes.is_empty() {
+        reasons.push(format!(
+            "another entry has written {} first",
+            names(&writes)
+        ));
+    }
+    if !in_vain.is_empty() {
+        reasons.push(format!(
+            "there is no value to delete under {}",
+            names(&in_vain)
+        ));
+    }
+    if !conditions.is_empty() {
+        let labels = first_of(&conditions, Condition::label);
+        reasons.push(format!("the draft requires another version of {labels}"));
+    }
+    Ok((!reasons.is_empty()).then(|| reasons.join("; ")))
+}
+
+/// Says which names these writes put values under, and which they delete. `None`: there are no writes.
+pub fn summary(writes: Vec<Write>) -> Option<String> {
+    let is_deletion = |write: &Write| write.recorded.is_deletion;
+    let (deletions, puts): (Vec<_>, Vec<_>) = writes.into_iter().partition(is_deletion);
+    let mut parts = Vec::new();
+    if !deletions.is_empty() {
+        parts.push(format!("deletes {}", names(&deletions)));
+    }
+    if !puts.is_empty() {
+        parts.push(format!("writes {}", names(&puts)));
+    }
+    (!parts.is_empty()).then(|| parts.join("; "))
 }
 
 /// The first names of these writes, in quotes, and how many follow.
 pub fn names(writes: &[Write]) -> String {
     let quoted = |write: &Write| format!("\"{}\"", visible::escape(&write.content.name));
-    let listed = Vec::from_iter(writes.iter().take(MAX_NAMES).map(quoted)).join(", ");
-    match writes.len().saturating_sub(MAX_NAMES) {
+    first_of(writes, quoted)
+}
+
+fn first_of<T>(items: &[T], label: impl Fn(&T) -> String) -> String {
+    let listed = Vec::from_iter(items.iter().take(MAX_NAMES).map(label)).join(", ");
+    match items.len().saturating_sub(MAX_NAMES) {
         0 => listed,
         more => format!("{listed} and {more} more"),
     }
@@ -126,7 +170,7 @@ pub fn names(writes: &[Write]) -> String {
 
 /// Whether a write replaces a restricted value that [`read_withheld`] could add.
 pub fn replaces_withheld(write: &Write) -> bool {
-    matches!(&write.replaces, Replaces::Version(version) if version.content == Content::Withheld)
+    matches!(&write.replaces, Replaces::Version(version) if version.content.is_withheld())
 }
 
 /// Adds the restricted values that the writes of `entry` replace. `key` is that of the author or of its approver.
@@ -142,7 +186,7 @@ pub async fn read_withheld(
     options.own_key = Some(key);
     let read = async |write: &mut Write| {
         let mut proven = kv::read(session, &author, &write.content.name, options).await?;
-        write.replaces = Replaces::of(&id, write.content.version, proven.name.versions.pop());
+        write.replaces = Replaces::of(&id, write, proven.name.versions.pop());
         Ok::<_, Failure>(())
     };
     let withheld = writes.iter_mut().filter(|write| replaces_withheld(write));
@@ -162,11 +206,15 @@ pub fn is_false_response(failure: &Failure) -> bool {
 }
 
 impl Replaces {
-    fn of(entry_id: &Hash, version: u64, latest: Option<Version>) -> Replaces {
+    fn of(entry_id: &Hash, write: &Write, latest: Option<Version>) -> Replaces {
+        let version = write.content.version;
+        let is_deletion = write.recorded.is_deletion;
         match latest {
+            None if is_deletion => Replaces::NothingToDelete,
             None if version == 1 => Replaces::Nothing,
             None => Replaces::Conflict(0),
             Some(latest) if latest.state.entry_id == entry_id.0[..] => Replaces::Recorded,
+            Some(latest) if is_deletion && latest.state.deleted => Replaces::NothingToDelete,
             Some(latest) if latest.state.version + 1 == version => {
                 Replaces::Version(Box::new(latest))
             }

@@ -132,7 +132,11 @@ async fn latest_values(
                     verified.id
                 ))
             })?;
-            for write in writes.iter().filter(|write| !write.is_public) {
+            // A name stays deleted without the name and the reason of its deletion.
+            for write in writes
+                .iter()
+                .filter(|write| !write.is_public && !write.is_deletion)
+            {
                 candidates.push((verified.leaf_index, verified.id));
                 name_hashes.push(write.name_hash);
             }

@@ -78,7 +78,7 @@ export function content(entry: Entry, context: Context, instead?: Child): Child[
     h("div", { class: "sheet" }, terms(facts.filter(([, value]) => value))),
     h("section", { class: "content" }, h("h3", null, title), instead ?? body(entry, context)),
     detectOnly(entry.certificate),
-    shows(proven, limits(entry.notShown.filter((key) => key !== "transaction-values" || !entry.writes?.some(({ value }) => value)))),
+    shows(proven, limits(entry.notShown.filter((key) => key !== "transaction-values" || !entry.writes?.some(({ name }) => name !== undefined)))),
     signed(entry.certificate),
   ];
 }

@@ -28,6 +28,7 @@ export function proof(session: Session | null, bytes: Uint8Array): Words {
   try {
     const file = new ProofFile(bytes, pinned);
     if (file.isConsistency) return consistency;
+    if (file.isAboutPeriod) return aboutPeriod;
     const which = () => !pinned && compare(file.chainId);
     const standing = file.standing(Date.now());
     if (standing) {
@@ -61,6 +62,15 @@ function consistency(): Child {
     "This is a consistency proof between two checkpoints, which this page does not check. Run ",
   );
   return notice("unknown", h("p", null, words, h("span", { class: "code" }, "cairn proof verify FILE --held CHECKPOINT")));
+}
+
+/** A list of acts comes with a value of the map. A verdict on that value would pass for one on the list. */
+function aboutPeriod(): Child {
+  const words = t(
+    "这个文件是过去某个时间的登记内容的证明，或一家单位全部记录的证明。本页不核对它，所以不知道它是否有效。请运行：",
+    "This is a proof of a past value, or of all acts of an office. This page does not check it, and so cannot say whether it is valid. Run ",
+  );
+  return notice("unknown", h("p", null, words, h("span", { class: "code" }, "cairn proof verify FILE")));
 }
 
 /** What a file of `cairn audit evidence` proves. */

@@ -57,7 +57,10 @@ export function summary({ body, kind, subject, public: isPublic, writes }: Entry
 }
 
 function written(writes: Write[], searched: string): string {
-  const line = ({ name, version = 0 }: Write) => (name === undefined ? t("内容不公开", "restricted") : `${visible(name)} · ${t(`第 ${version} 版`, `version ${version}`)}`);
+  const line = ({ name, version = 0, isDeletion }: Write) => {
+    const what = name === undefined ? t("内容不公开", "restricted") : `${visible(name)} · ${t(`第 ${version} 版`, `version ${version}`)}`;
+    return isDeletion ? `${what} · ${t("撤销", "withdrawal")}` : what;
+  };
   const lines = writes.map(line);
   return some([...lines.filter((text) => hasWords(text, searched)), ...lines.filter((text) => !hasWords(text, searched))]);
 }

@@ -12,8 +12,8 @@ import { moment, t } from "../words.js";
 import { addressOf } from "./address.js";
 import { unread } from "./ask.js";
 import { follow } from "./follow.js";
-import { earlier, latestVersion, presentVersion, quoted, recorded, revoked, versionsOf } from "./versions.js";
-import { keyOf, present, remark, severalWrites } from "./writes.js";
+import { earlier, latestVersion, presentVersion, quoted, recorded, revoked, versionsOf, withdrawn } from "./versions.js";
+import { keyOf, present, remark, severalWrites, withdrawal } from "./writes.js";
 
 /** Asks for the latest version of each name under which an entry has put a value. */
 export async function holds(session: Session, entry: Entry, again: () => void): Promise<Words> {
@@ -21,18 +21,20 @@ export async function holds(session: Session, entry: Entry, again: () => void): 
   // Without its body, a transaction's names are unknown.
   if (!writes?.[0]) return () => h("div", { class: "page register" }, remark(entry.valueStanding));
   if (writes.length > 1) return severalWrites(session, entry, writes);
-  const { nameHash } = writes[0];
+  const [write] = writes;
+  const { nameHash } = write;
   const ask = () => present(session, entry, [nameHash]);
   const found = await ask();
   const link = () => linkOf(session.ledger.chainId, entry);
-  if (found instanceof Unknown) return () => h("div", { class: "page register" }, remark(entry.valueStanding), unread(session, found, again), link());
+  if (found instanceof Unknown) return () => h("div", { class: "page register" }, remark(entry.valueStanding, write), unread(session, found, again), link());
   return follow(session, found, {
     ask,
     key: keyOf,
     view: ({ standings: [{ standing, latest } = { standing: entry.valueStanding, latest: undefined }], isRevoked }, isOld, asOf) => [
-      !(isOld && standing === "latest") && remark(standing, latest),
+      withdrawal({ standing, latest }),
+      !(isOld && standing === "latest") && remark(standing, write, latest),
       isRevoked && revoked(),
-      standing !== entry.valueStanding && latest && presentVersion(latest, { isOld, isRevoked, before: writes[0]?.value }),
+      standing !== entry.valueStanding && latest && presentVersion(latest, { isOld, isRevoked, before: write.value }),
       asOf,
       link(),
     ],
@@ -51,7 +53,8 @@ function linkOf(chainId: string, { writes, signers: [key = ""] }: Entry): Child 
 
 /** What stands first if a file proves an entry with a value. No node is asked. */
 export function inFile(chainId: string, entry: Entry): HTMLElement {
-  return h("div", { class: "page register" }, remark(entry.valueStanding), linkOf(chainId, entry));
+  const only = entry.writes?.length === 1 ? entry.writes[0] : undefined;
+  return h("div", { class: "page register" }, remark(entry.valueStanding, only), linkOf(chainId, entry));
 }
 
 /** The versions in a proof file, which were the latest ones at its time. */
@@ -65,6 +68,10 @@ export function versionsInFile(chainId: string, named: Named): HTMLElement {
     office === undefined
       ? t("当时没有单位使用这个 ID，所以这个文件不能说明任何登记的情况。", "No office had this id, so the file says nothing about any register.")
       : t("当时，这个单位在这个名称下没有内容。", "This office had no value under this exact name.");
+  const later =
+    latest?.state === "deleted"
+      ? t("之后的变化（例如重新登记）不在这个文件里。", "Later changes, such as a new value, are not in this file.")
+      : t("之后的变化（例如撤销）不在这个文件里。", "Later changes, such as a revocation, are not in this file.");
   const facts: [string, Child][] = [
     [t("编号", "Number"), quoted(named.name())],
     [t("登记单位", "Office"), h("div", null, office, h("small", null, `ID ${named.authorId().slice(0, 8)}`))],
@@ -74,7 +81,8 @@ export function versionsInFile(chainId: string, named: Named): HTMLElement {
   return h(
     "div",
     { class: "page register" },
-    notice("care", h("p", null, h("strong", null, then)), h("p", null, t("之后的变化（例如撤销）不在这个文件里。", "Later changes, such as a revocation, are not in this file."))),
+    withdrawn(latest),
+    notice("care", h("p", null, h("strong", null, then)), h("p", null, later)),
     named.authorRevoked() && revoked(),
     latest ? latestVersion(t("当时的登记内容", "What the register said then"), latest, before[0]?.value) : notice("unknown", h("p", null, none)),
     terms(facts.filter(([, fact]) => fact)),

@@ -1,6 +1,7 @@
 // The page behind the link on a licence: the present value first, then the office, the age and the history.
 //
-// It has no tick and no green. The page proves what an office wrote, and that can be a revocation.
+// It has no tick and no green. The page proves what an office wrote, and that can be a revocation. Only a deletion is
+// interpreted: the licence is then shown as withdrawn.
 
 import { type Certificate, type Named, askName, askVersions, isName, visible } from "../../generated/cairn.js";
 import { type Answer, Unknown } from "../answer.js";
@@ -17,7 +18,7 @@ import { type Address, addressOf, parse } from "./address.js";
 import { noName, unread } from "./ask.js";
 import { follow } from "./follow.js";
 import { everywhere, numberForm } from "./form.js";
-import { SHOWN, type Version, earlier, presentVersion, quoted, recorded, revoked, versionsOf } from "./versions.js";
+import { SHOWN, type Version, earlier, presentVersion, quoted, recorded, revoked, versionsOf, withdrawn } from "./versions.js";
 
 /** The latest version waits so long for the one before it, which shows what has changed. */
 const PREVIOUS_MS = 1_000;
@@ -93,7 +94,7 @@ async function result(session: Session, address: Address, again: () => void): Pr
     ask,
     key: ({ named, previous }) => {
       const [latest] = versionsOf(named);
-      return `${latest?.number} ${latest?.state} ${named.authorRevoked()} ${previous?.number}`;
+      return `${latest?.number} ${latest?.state} ${latest?.reason} ${named.authorRevoked()} ${previous?.number}`;
     },
     view: (proven, isOld, asOf) => view(session, proven, isOld, asOf),
   });
@@ -109,7 +110,7 @@ function view(session: Session, { named, certificate, previous }: Proven, isOld:
   const [latest] = versionsOf(named);
   const id = named.authorId();
   const office: [string, Child] = [t("登记单位", "Office"), h("div", null, officeLink({ id, name: named.author() ?? "" }), h("small", null, `ID ${id.slice(0, 8)}`))];
-  const before = [named.authorRevoked() && revoked(), cautions(session), detectOnly(certificate)];
+  const before = [withdrawn(latest), named.authorRevoked() && revoked(), cautions(session), detectOnly(certificate)];
   if (!latest) {
     const corrected = numberForm(named.exactName(), (name) => addressOf(session.ledger.chainId, id, name));
     return [...before, absent(), terms([office]), corrected, asOf];

@@ -5,8 +5,8 @@ import { type Child, h } from "../dom.js";
 import { details, notice } from "../parts.js";
 import { count, moment, t } from "../words.js";
 
-/** `state` is "present", "withheld" or "erased". */
-export type Version = { number: number; leaf: number; timeMs: number; state: string; value: Uint8Array | undefined };
+/** `state` is "present", "withheld", "erased" or "deleted". A deletion has a `reason`, unless that is withheld or erased. */
+export type Version = { number: number; leaf: number; timeMs: number; state: string; value: Uint8Array | undefined; reason: string | undefined };
 
 /** So many earlier versions are added to the screen at a time. */
 export const SHOWN = 5;
@@ -14,11 +14,11 @@ export const SHOWN = 5;
 const MEMBER = /\s*[{,]\s*("(?:[^"\\]|\\.)*")\s*:\s*("(?:[^"\\]|\\.)*"|[^\s"{}[\],]+)/gy;
 
 /** The latest one first. */
-export function versionsOf(proven: Pick<Named, "numbers" | "state" | "value">): Version[] {
+export function versionsOf(proven: Pick<Named, "numbers" | "state" | "value" | "reason">): Version[] {
   const numbers = proven.numbers();
   const version = (_: unknown, at: number): Version => {
     const [number = 0, leaf = 0, timeMs = 0] = numbers.subarray(3 * at);
-    return { number, leaf, timeMs, state: proven.state(at) ?? "", value: proven.value(at) };
+    return { number, leaf, timeMs, state: proven.state(at) ?? "", value: proven.value(at), reason: proven.reason(at) };
   };
   return Array.from({ length: numbers.length / 3 }, version).reverse();
 }
@@ -77,7 +77,30 @@ function columns(text: string): [string, string][] | undefined {
   return rest.trim() === "}" ? members.map(([, key, value]) => [plain(key), plain(value)]) : undefined;
 }
 
-function said({ state, value }: Version, before?: Uint8Array): HTMLElement {
+/** The reason that an office has given for a deletion. It is undefined if it is withheld or erased. */
+export function shownReason(reason: string | undefined): HTMLElement {
+  if (reason === undefined) return h("p", null, t("理由不公开，或已被清除。", "The reason is withheld from the public, or was erased."));
+  if (reason === "") return h("p", null, t("登记单位没有写明理由。", "The office gave no reason."));
+  return h("p", null, t("理由：", "Reason: "), quoted(visible(reason)));
+}
+
+/** Stands before anything else if the latest version is a deletion. Nothing for any other version. */
+export function withdrawn(latest: Version | undefined): HTMLElement | undefined {
+  if (latest?.state !== "deleted") return undefined;
+  const when = moment(latest.timeMs);
+  const element = notice(
+    "no",
+    h("p", null, h("strong", null, t("已撤销", "Withdrawn"))),
+    h("p", null, t(`登记单位于 ${when} 撤销了这个编号，以前的内容都不再有效。`, `The office withdrew this number on ${when}. None of its earlier values holds.`)),
+    shownReason(latest.reason),
+  );
+  element.classList.add("withdrawn");
+  element.dataset["state"] = latest.state;
+  return element;
+}
+
+function said({ state, value, reason }: Version, before?: Uint8Array): HTMLElement {
+  if (state === "deleted") return shownReason(reason);
   if (value) return shownValue(value, before);
   const words =
     state === "erased"
@@ -86,8 +109,9 @@ function said({ state, value }: Version, before?: Uint8Array): HTMLElement {
   return notice("unknown", h("p", null, words));
 }
 
-/** The latest version that is proven, below a heading that says as of when. */
-export function latestVersion(heading: string, version: Version, before: Uint8Array | undefined): HTMLElement {
+/** The latest version that is proven, below a heading that says as of when. Nothing for a deletion: see `withdrawn`. */
+export function latestVersion(heading: string, version: Version, before: Uint8Array | undefined): HTMLElement | undefined {
+  if (version.state === "deleted") return undefined;
   return h("section", { class: "latest", "data-state": version.state, "data-version": version.number }, h("h2", null, heading), said(version, before));
 }
 
@@ -115,8 +139,8 @@ export function revoked(): HTMLElement {
 type Circumstances = { isOld: boolean; isRevoked: boolean; before: Uint8Array | undefined };
 
 /** The latest version for a reader who wants the present value. That of a revoked author is folded until the reader asks for it. */
-export function presentVersion(version: Version, { isOld, isRevoked, before }: Circumstances): HTMLElement {
-  if (!isRevoked) return latestVersion(presentHeading(isOld), version, before);
+export function presentVersion(version: Version, { isOld, isRevoked, before }: Circumstances): HTMLElement | undefined {
+  if (!isRevoked || version.state === "deleted") return latestVersion(presentHeading(isOld), version, before);
   return details(t("仍然查看它最后登记的内容", "Show its last value anyway"), latestVersion(presentHeading(true), version, before));
 }
 
@@ -124,7 +148,10 @@ export function presentVersion(version: Version, { isOld, isRevoked, before }: C
 export function earlier(versions: Version[], ...below: Child[]): HTMLElement {
   const one = (version: Version) => {
     const number = count(version.number);
-    const title = t(`第 ${number} 版（已被取代）`, `Version ${number} (replaced)`);
+    const title =
+      version.state === "deleted"
+        ? t(`第 ${number} 版（撤销，之后重新登记）`, `Version ${number} (a withdrawal, later replaced)`)
+        : t(`第 ${number} 版（已被取代）`, `Version ${number} (replaced)`);
     return h("details", { "data-state": version.state }, h("summary", null, title), said(version), h("p", null, recorded(version)));
   };
   return h("section", { class: "earlier" }, h("h2", null, t("以前的版本", "Earlier versions")), ...versions.map(one), ...below);

@@ -11,7 +11,7 @@ import { count, t } from "../words.js";
 import { addressOf } from "./address.js";
 import { latestOf, unread } from "./ask.js";
 import { follow } from "./follow.js";
-import { type Version, quoted, revoked, shownValue, versionsOf } from "./versions.js";
+import { type Version, quoted, revoked, shownReason, shownValue, versionsOf, withdrawn } from "./versions.js";
 
 /** So many writes are on the screen at a time. Each needs a proof, which is renewed while the page is open. */
 const SHOWN = 20;
@@ -39,21 +39,39 @@ export async function present(session: Session, entry: Entry, nameHashes: string
 
 /** Answers with the same key look the same. */
 export function keyOf({ standings, isRevoked }: Present): string {
-  return `${standings.map(({ latest }) => `${latest?.number} ${latest?.state}`)} ${isRevoked}`;
+  return `${standings.map(({ latest }) => `${latest?.number} ${latest?.state} ${latest?.reason}`)} ${isRevoked}`;
 }
 
-/** A standing in words. */
-export function remark(standing: string | undefined, latest?: Version): HTMLElement {
-  const number = count(latest?.number ?? 0);
-  const warning = (words: string) => notice("care", h("p", null, h("strong", null, words)));
+/** Says that the name of a write is withdrawn, if that is proven. A node that is behind can show an earlier deletion. */
+export function withdrawal({ standing, latest }: Standing): HTMLElement | undefined {
+  return standing === "latest" || standing === "replaced" ? withdrawn(latest) : undefined;
+}
+
+/** The standing of a write in words. */
+export function remark(standing: string | undefined, write?: Write, latest?: Version): HTMLElement {
   const element =
     standing === "latest"
       ? h("p", null, t("这条记录是这个名称下的最新版本。", "This entry is the latest version of its name."))
-      : standing === "replaced"
-        ? warning(t(`这条记录的内容已不再有效：第 ${number} 版取代了它。`, `This entry's value no longer holds: version ${number} has replaced it.`))
-        : warning(t("这个内容可能已不再有效：它可能已被新的版本（例如撤销）取代。", "This value may no longer hold: a later version, such as a revocation, may have replaced it."));
+      : notice("care", h("p", null, h("strong", null, standing === "replaced" ? replaced(write, latest) : mayBeReplaced(write))));
   element.dataset["standing"] = standing;
   return element;
+}
+
+function replaced(write: Write | undefined, latest: Version | undefined): string {
+  const number = count(latest?.number ?? 0);
+  if (write?.isDeletion) {
+    return t(`这条记录撤销了这个名称，但之后又有新的版本。最新的是第 ${number} 版。`, `This entry withdrew the name, but later versions followed. The latest is version ${number}.`);
+  }
+  if (latest?.state === "deleted") {
+    return t(`这条记录的内容已不再有效：第 ${number} 版撤销了这个名称。`, `This entry's value no longer holds: version ${number} has withdrawn the name.`);
+  }
+  return t(`这条记录的内容已不再有效：第 ${number} 版取代了它。`, `This entry's value no longer holds: version ${number} has replaced it.`);
+}
+
+function mayBeReplaced(write: Write | undefined): string {
+  return write?.isDeletion
+    ? t("这条记录撤销了这个名称。它之后可能已重新登记。", "This entry withdrew the name. A later version may have given it a value again.")
+    : t("这个内容可能已不再有效：它可能已被新的版本（例如撤销）取代。", "This value may no longer hold: a later version, such as a revocation, may have replaced it.");
 }
 
 /** The writes of a transaction that has several, some at a time. */
@@ -102,16 +120,24 @@ function oneWrite(chainId: string, { signers: [key = ""] }: Entry, write: Write,
   const title = name === undefined ? t(`指纹 ${nameHash.slice(0, 8)}…`, `Hash ${nameHash.slice(0, 8)}…`) : h("a", { href: addressOf(chainId, key, name) }, quoted(visible(name)));
   const isErased = standing === "latest" && latest?.state === "erased";
   const value = isErased ? h("p", null, t("这一版的内容已被清除。", "The content of this version was erased.")) : shownContent(write);
+  const isLatest = standing === "latest";
+  const content = isLatest && !isFolded ? value : details(t("这条记录当时写入的内容", "What this entry recorded at its time"), value);
   return h(
     "section",
     { class: "write" },
     h("h3", null, title, t(` · 第 ${count(version)} 版`, ` · version ${count(version)}`)),
-    remark(standing, latest),
-    standing === "latest" && !isFolded ? value : details(t("这条记录当时写入的内容", "What this entry recorded at its time"), value),
+    withdrawal({ standing, latest }),
+    remark(standing, write, latest),
+    // The notice of the withdrawal has the reason already.
+    !(isLatest && write.isDeletion) && content,
   );
 }
 
-function shownContent({ value, isPublic }: Write): HTMLElement {
+function shownContent({ value, isPublic, isDeletion, reason }: Write): HTMLElement {
+  if (isDeletion) {
+    const why = isPublic && reason === undefined ? h("p", null, t("这个文件里没有名称和理由。", "This file does not have the name and the reason.")) : shownReason(reason);
+    return h("div", null, h("p", null, h("strong", null, t("撤销这个名称。", "A withdrawal of the name."))), why);
+  }
   if (value) return shownValue(value);
   const words = isPublic
     ? t("这个文件里没有名称和内容。", "This file does not have the name and the value.")
@@ -124,12 +150,14 @@ export function transactionContent(writes: Write[]): Child {
   const [write] = writes;
   if (!write || writes.length > 1) {
     const all = count(writes.length);
-    return h("p", null, t(`这个事务同时写入了 ${all} 个名称。`, `This transaction wrote ${all} names at once.`));
+    const deletions = writes.filter(({ isDeletion }) => isDeletion).length;
+    const withdrawals = deletions > 0 && t(`它撤销了其中的 ${count(deletions)} 个。`, ` It withdrew ${count(deletions)} of them.`);
+    return h("p", null, t(`这个事务同时写入了 ${all} 个名称。`, `This transaction wrote ${all} names at once.`), withdrawals);
   }
   const facts: [string, Child][] = [
     [t("名称", "Name"), write.name !== undefined && visible(write.name)],
     [t("版本", "Version"), count(write.version ?? 0)],
-    [t("内容", "Value"), shownContent(write)],
+    [write.isDeletion ? t("变更", "Change") : t("内容", "Value"), shownContent(write)],
   ];
   return terms(facts.filter(([, fact]) => fact));
 }

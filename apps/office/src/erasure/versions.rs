@@ -8,7 +8,7 @@ use cairn_audit::values::{Recorded, Values};
 use cairn_client::author_search::AuthorKey;
 use cairn_client::failure::{Failure, FailureKind};
 use cairn_client::ids::EntryKey;
-use cairn_client::kv::{self, Content, ReadOptions};
+use cairn_client::kv::{self, ReadOptions};
 use cairn_client::language::Bilingual;
 use cairn_client::progress::Progress;
 use cairn_client::session::{Session, rejected};
@@ -60,7 +60,7 @@ pub async fn of_versions(
         if version.is_public {
             return Err(refusal(number, "is public, so it can never be erased"));
         }
-        if let Content::Erased(leaf) = version.content {
+        if let Some(leaf) = version.content.erased_by() {
             erased = Some(refusal(
                 number,
                 &format!("is erased already, by leaf {leaf}"),

@@ -217,7 +217,8 @@ fn refusal(draft: &SharedDraft) -> Option<Failure> {
     ))
 }
 
-/// The names whose values the put states. A value that the name has already is a correction of a waiting draft, too.
+/// The names that the put gives a value or deletes. A value that the name has already is a correction of a waiting
+/// draft, too. A condition states nothing, and has neither of these outcomes.
 fn stated_names(writes: &[Write], report: &Report) -> BTreeSet<Hash> {
     let rows = writes.iter().zip(&report.rows);
     let stated = rows.filter(|(_, row)| {

@@ -72,11 +72,11 @@ impl List {
         })
     }
 
-    /// Lets the rows without another basis replace whatever value is the latest.
+    /// Lets the rows without another basis replace whatever value is the latest. They bring back no deleted name.
     pub fn overwrite(&mut self) {
         for write in &mut self.writes {
             if write.basis == Basis::Unstated {
-                write.basis = Basis::Any;
+                write.basis = Basis::Overwrite;
             }
         }
     }
@@ -309,7 +309,10 @@ impl<'a> Reader<'a> {
             None => Basis::Unstated,
             place => Basis::Listed(version(LISTED_VERSION, place)?.unwrap_or(0)),
         };
-        Ok(Write { put, basis })
+        Ok(Write {
+            basis,
+            ..Write::from(put)
+        })
     }
 
     /// The bad lines, with their remedies.

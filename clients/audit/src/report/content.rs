@@ -6,6 +6,7 @@
 use cairn_client::json::{duration, words, write};
 use cairn_client::language::Bilingual;
 use cairn_client::text::count;
+use cairn_ledger::apps::kv::recorded::RecordedWrite;
 use cairn_ledger::encoding::canonical;
 use cairn_proto::schema::{Described as _, Field, Kind, Label, Schema};
 use cairn_proto::v1;
@@ -75,8 +76,12 @@ pub(crate) fn writes(page: &mut Page, values: &ValuesNow) -> Vec<Line> {
                 page.labelled(&heading, remark.in_language(page.language)),
             ));
         }
+        page.is_restricted |= !write.is_public && write.content.is_some();
+        if write.is_deletion {
+            all.extend(deletion(page, write));
+            continue;
+        }
         if let Some(content) = &write.content {
-            page.is_restricted |= !write.is_public;
             all.extend(lines(
                 page,
                 v1::NamedValue::schema(),
@@ -102,6 +107,35 @@ pub(crate) fn writes(page: &mut Page, values: &ValuesNow) -> Vec<Line> {
         )));
     }
     all
+}
+
+/// The lines for a write that deletes its name.
+fn deletion(page: &Page, write: &RecordedWrite) -> Vec<Line> {
+    let version = write.version.unwrap_or_default();
+    let heading = Line::Strong(page.pick(
+        format!("撤销名称（第 {version} 版）"),
+        format!("Deletion of a name, as version {version}"),
+    ));
+    let Some(content) = &write.content else {
+        let missing = page.pick(
+            "节点没有提供名称和理由：它们不公开，或已清除。",
+            "The node did not show the name and the reason: they are restricted, or were erased.",
+        );
+        let label = page.pick("名称的指纹", "Hash of the name");
+        let hash = page.labelled(label, &write.name_hash.to_string());
+        return vec![heading, Line::Text(missing.to_owned()), Line::Hash(hash)];
+    };
+    let name = page.labelled(page.pick("名称", "Name"), &content.name);
+    let reason = page.labelled(page.pick("理由", "Reason"), &reason(page, &content.reason));
+    vec![heading, Line::Text(name), Line::Text(reason)]
+}
+
+/// The reason that the author has given for a deletion, which may be empty.
+pub(crate) fn reason(page: &Page, text: &str) -> String {
+    if text.is_empty() {
+        return page.pick("没有写明", "none was given").to_owned();
+    }
+    named_value(page, text.as_bytes().to_vec())
 }
 
 /// A text is in quotes, so that none can pass for a remark of the report.

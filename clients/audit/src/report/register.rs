@@ -5,6 +5,7 @@
 use cairn_client::kv::{Content, VerifiedName, Version};
 use cairn_client::text::{count, many};
 use cairn_ledger::chain::Chain;
+use cairn_ledger::verify::DeletionReason;
 use cairn_ledger::verify::facts::not_shown;
 
 use super::page::{Cell, Line, Page, cell, rounded_up};
@@ -21,7 +22,7 @@ pub(super) fn write(chain: &Chain, versions: &Versions, mut page: Page) -> Page 
     page.is_restricted = versions
         .listed
         .iter()
-        .any(|dated| !dated.version.is_public && dated.version.content.value().is_some());
+        .any(|dated| shows_restricted(&dated.version));
     page.title(
         "账本核对报告：登记事项",
         "Audit report on a name in a register",
@@ -35,6 +36,14 @@ pub(super) fn write(chain: &Chain, versions: &Versions, mut page: Page) -> Page 
     closing::limits(&mut page, &not_shown::of_name(name), &limits(name));
     write_steps(&mut page, chain, versions);
     page
+}
+
+fn shows_restricted(version: &Version) -> bool {
+    let is_shown = matches!(
+        version.content,
+        Content::Present(_) | Content::Deleted(DeletionReason::Given(_))
+    );
+    !version.is_public && is_shown
 }
 
 fn author_name(name: &VerifiedName) -> String {
@@ -81,6 +90,13 @@ fn summary(page: &Page, versions: &Versions) -> Vec<String> {
         ));
         return sentences;
     };
+    let content = &latest.version.content;
+    if content.is_deleted() {
+        sentences.push(page.pick(
+            format!("截至 {as_of}，这个名称已被{author}撤销，以前的内容都不再有效。"),
+            format!("As of {as_of}, this name is deleted: {author} has deleted it, and none of its earlier values holds."),
+        ));
+    }
     let number = latest.version.state.version;
     let total = count(number);
     let by = page.time(rounded_up(latest.certified_by_ms));
@@ -107,8 +123,14 @@ fn summary(page: &Page, versions: &Versions) -> Vec<String> {
                  recorded by {by}."
             ),
         ),
-        page.labelled(page.pick("它的内容", "Its value"), &value(page, &latest.version.content)),
     ]);
+    sentences.push(match content {
+        Content::Deleted(why) => page.labelled(
+            page.pick("撤销的理由", "The reason for the deletion"),
+            &reason(page, why),
+        ),
+        _ => page.labelled(page.pick("它的内容", "Its value"), &value(page, content)),
+    });
     sentences
 }
 
@@ -125,18 +147,36 @@ fn value(page: &Page, content: &Content) -> String {
                 format!("{beginning}… ({HISTORY_FILE} has the whole value)"),
             )
         }
-        Content::Withheld => {
-            let text = page.pick(
-                "不公开，节点没有提供",
-                "withheld: it is restricted, and the node did not show it",
-            );
-            text.to_owned()
-        }
-        Content::Erased(leaf) => page.pick(
-            format!("已被位置 {leaf} 的记录清除"),
-            format!("erased by the entry at leaf {leaf}"),
+        Content::Withheld => withheld(page),
+        Content::Erased(leaf) => erased(page, *leaf),
+        Content::Deleted(why) => page.labelled(
+            page.pick("名称被撤销。理由", "The name was deleted. Reason"),
+            &reason(page, why),
         ),
     }
+}
+
+fn reason(page: &Page, why: &DeletionReason) -> String {
+    match why {
+        DeletionReason::Given(text) => content::reason(page, text),
+        DeletionReason::Withheld => withheld(page),
+        DeletionReason::Erased(leaf) => erased(page, *leaf),
+    }
+}
+
+fn withheld(page: &Page) -> String {
+    let text = page.pick(
+        "不公开，节点没有提供",
+        "withheld: it is restricted, and the node did not show it",
+    );
+    text.to_owned()
+}
+
+fn erased(page: &Page, leaf: u64) -> String {
+    page.pick(
+        format!("已被位置 {leaf} 的记录清除"),
+        format!("erased by the entry at leaf {leaf}"),
+    )
 }
 
 fn write_versions(page: &mut Page, versions: &Versions) {
@@ -180,7 +220,7 @@ fn row(page: &Page, name: &VerifiedName, dated: &Dated, previous: Option<&Versio
     let version = &dated.version;
     let state = &version.state;
     let mut what = vec![Line::Strong(value(page, &version.content))];
-    if !version.is_public && version.content.value().is_some() {
+    if shows_restricted(version) {
         what.push(Line::Text(page.pick("不公开", "Restricted").to_owned()));
     }
     if state.count > 1 {

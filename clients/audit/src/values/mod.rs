@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use cairn_client::failure::{Failure, FailureKind};
-use cairn_client::kv::{self, Content, Version};
+use cairn_client::kv::{self, Version};
 use cairn_client::session::Session;
 use cairn_ledger::apps::kv::recorded;
 use cairn_ledger::hash::Hash;
@@ -147,6 +147,7 @@ impl<'a> Values<'a> {
         let unproven = |write| WriteNow {
             write,
             standing: entry.leaf().map(|_| ValueStatus::MayBeReplaced),
+            is_name_deleted: false,
             replaced_by: None,
             missing: None,
         };
@@ -194,14 +195,12 @@ fn compare(now: &mut WriteNow, leaf: u64, is_only_write: bool, latest: Option<Ve
     };
     // Both kinds of write have the same standings.
     now.standing = ValueStatus::of(EntryKind::NamedValue, leaf, Some(&latest.state));
+    now.is_name_deleted = latest.state.deleted && now.standing != Some(ValueStatus::MayBeReplaced);
     match now.standing {
         // The proof of the latest version says why its value is missing, which saves two requests.
         Some(ValueStatus::Latest) if now.write.content.is_none() => {
-            now.missing = match latest.content {
-                Content::Present(_) => None,
-                Content::Withheld => Some(Missing::Withheld),
-                Content::Erased(leaf) => Some(Missing::Erased(leaf)),
-            };
+            let withheld = latest.content.is_withheld().then_some(Missing::Withheld);
+            now.missing = latest.content.erased_by().map(Missing::Erased).or(withheld);
         }
         Some(ValueStatus::Replaced(_)) if is_only_write => now.replaced_by = Some(Box::new(latest)),
         _ => {}

@@ -40,6 +40,8 @@ const PEER_ID: &str = "peer_id";
 const VALUE: &str = "value";
 const VALUE_TEXT: &str = "value_text";
 const VALUE_HEX: &str = "value_hex";
+/// The field that only a deletion has. A deletion is a write of a transaction, which has no form.
+const REASON: &str = "reason";
 /// Maximum line width of comments.
 const WIDTH: usize = 100;
 /// Wire type of varints in protobuf.
@@ -124,6 +126,7 @@ fn blank_fields(text: &mut String, schema: &Schema, path: &str, mark: &str) {
     let (inner, plain): (Vec<&Field>, Vec<&Field>) = schema
         .fields
         .iter()
+        .filter(|field| !is_deletion_reason(schema, field))
         .partition(|f| matches!(f.kind, Kind::Message(_)));
     for field in plain {
         text.push('\n');
@@ -203,6 +206,11 @@ pub fn read(text: &str) -> Result<(&'static EntryRow, Bytes), String> {
     let fields = table.into_iter().map(|(name, value)| (name, json(value)));
     let mut fields = Map::from_iter(fields);
     if kind.kind == v1::EntryKind::NamedValue {
+        if fields.contains_key(REASON) {
+            return Err(format!(
+                "{REASON}: only a deletion has a reason, and a form cannot delete a name"
+            ));
+        }
         resolve_value(&mut fields)?;
     }
     resolve_bytes((kind.body)(), &mut fields, "")?;
@@ -215,6 +223,10 @@ pub fn read(text: &str) -> Result<(&'static EntryRow, Bytes), String> {
 
 fn is_value(schema: &Schema, field: &Field) -> bool {
     schema.name == v1::NamedValue::schema().name && field.name == VALUE
+}
+
+fn is_deletion_reason(schema: &Schema, field: &Field) -> bool {
+    schema.name == v1::NamedValue::schema().name && field.name == REASON
 }
 
 /// Replaces the two keys for the value under a name by its field.
@@ -482,6 +494,10 @@ mod tests {
                 "entry = \"named-value\"\nvalue = \"2027\"",
                 "write value_text or value_hex",
             ),
+            (
+                "entry = \"named-value\"\nreason = \"expired\"",
+                "only a deletion has a reason",
+            ),
             ("entry = \"evidence\"\nhash = 5", "hash: must be text"),
             (
                 "entry = \"evidence\"\ntitel = \"x\"",
@@ -520,6 +536,13 @@ mod tests {
             let put: v1::NamedValue = canonical::decode(&body).unwrap();
             assert_eq!(put.value, expected);
         }
+    }
+
+    #[test]
+    fn the_form_of_a_value_offers_no_reason() {
+        let form = |kind| blank(parse_kind(kind).unwrap());
+        assert!(!form("named-value").contains("\nreason ="));
+        assert!(form("status-order").contains("\nreason ="));
     }
 
     #[test]

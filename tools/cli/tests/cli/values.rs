@@ -181,13 +181,13 @@ fn a_list_has_the_text_and_the_standing_of_each_value() {
     assert_in_order(
         &csv,
         &[
-            ",body,value_standing,value_as_of,author_revoked,value_name,value_version,value_text\n",
+            ",body,value_standing,value_as_of,author_revoked,value_name,value_version,value_text,is_deletion,deletion_reason\n",
             ",replaced,",
-            "Z,true,licence/17,1,valid\n",
+            "Z,true,licence/17,1,valid,false,\n",
             ",latest,",
-            "Z,true,licence/17,2,'=withdrawn\n",
-            ",rejected,,true,licence/17,2,forged\n",
-            ",,,,,,\n",
+            "Z,true,licence/17,2,'=withdrawn,false,\n",
+            ",rejected,,true,licence/17,2,forged,false,\n",
+            ",,,,,,,,\n",
         ],
     );
     let all = cairn(&live.args(&words(&format!("{list} --format csv")))).assert();

@@ -8,6 +8,7 @@ use cairn_ledger::data::{map, records};
 use cairn_ledger::engine::{apply, kinds};
 use cairn_ledger::hash::{self, Hash};
 use cairn_ledger::verify::blocks::{BlockEntry, Cursor};
+use cairn_proto::schema::{Kind, Schema};
 use cairn_proto::v1;
 use rusqlite::{Connection, Row};
 use serde_json::Value;
@@ -116,7 +117,8 @@ fn blocks(db: &Connection, chain: &Chain, tip: &Tip) -> Result<()> {
                     (stored, now) => stored == now,
                 };
                 let has_its_writes = entry.envelope.kind() != v1::EntryKind::Transaction
-                    || (!entry.signed.body.is_empty() && writes::are_intact(db, record, entry)?);
+                    || (!entry.signed.body.is_empty()
+                        && writes::are_intact(db, version, record, entry)?);
                 require(shown == expected && is_same_body && has_its_writes, || {
                     format!("the row of entry {} is not what the entry says", entry.id)
                 })?;
@@ -172,15 +174,34 @@ fn without_text(body: &str) -> Option<String> {
 /// Whether the JSON of a body is what this program writes, or what a release wrote that knew fewer fields.
 fn is_same_body(kind: v1::EntryKind, stored: &str, now: &str) -> bool {
     let with_later_fields = || {
-        let mut fields = cairn_json::write::message((kinds::of(kind)?.body)(), &[])?;
-        let known: Value = serde_json::from_str(stored).ok()?;
+        let mut fields: Value = serde_json::from_str(stored).ok()?;
         // SQLite could read another spelling differently, such as a key that appears twice.
-        let written = known.to_string();
-        let known = known.as_object().filter(|_| written == stored)?;
-        fields.as_object_mut()?.extend(known.clone());
-        Some(fields == serde_json::from_str::<Value>(now).ok()?)
+        let written = fields.to_string();
+        add_empty_fields((kinds::of(kind)?.body)(), &mut fields)?;
+        Some(written == stored && fields == serde_json::from_str::<Value>(now).ok()?)
     };
     stored == now || with_later_fields() == Some(true)
+}
+
+/// Adds the fields that the JSON of a message lacks, also in nested messages. `None`: it is no message.
+fn add_empty_fields(schema: &Schema, message: &mut Value) -> Option<()> {
+    let fields = message.as_object_mut()?;
+    for (name, empty) in cairn_json::write::message(schema, &[])?.as_object()? {
+        fields.entry(name).or_insert_with(|| empty.clone());
+    }
+    for field in schema.fields {
+        let (Kind::Message(inner), Some(nested)) = (&field.kind, fields.get_mut(field.name)) else {
+            continue;
+        };
+        let messages = match nested {
+            Value::Array(messages) => messages.as_mut_slice(),
+            only => std::slice::from_mut(only),
+        };
+        for message in messages {
+            add_empty_fields(inner, message)?;
+        }
+    }
+    Some(())
 }
 
 #[cfg(test)]

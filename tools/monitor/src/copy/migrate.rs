@@ -1,6 +1,7 @@
 //! Brings the tables of a copy that an earlier release made to the present version.
 //!
 //! Copies of release 0.1.0 have version 1, those of 0.1.1 have version 2, and those of 0.1.2 and 0.1.3 have version 3.
+//! Version 4 lacks only the column for deletions, which `writes::create` adds.
 
 use cairn_proto::v1;
 use prost::Message as _;
@@ -11,9 +12,11 @@ use super::error::Result;
 use crate::feed::body_json;
 
 /// SQLite's `user_version`: the version of the tables.
-pub(super) const VERSION: u32 = 4;
+pub(super) const VERSION: u32 = 5;
 /// The first version in which the body of a value under a name has its `text`.
 pub(super) const WITH_TEXTS: u32 = 4;
+/// The first version in which the write of a transaction can be a deletion.
+pub(super) const WITH_DELETIONS: u32 = 5;
 /// The oldest version that can be migrated.
 pub(super) const FIRST_VERSION: u32 = 1;
 
@@ -59,7 +62,7 @@ pub(super) fn from(db: &Connection, version: u32) -> Result<()> {
         db.execute_batch(super::state::BODIES)?;
         db.execute_batch(MOVE_BODIES)?;
     }
-    let has_grown_rows = add_texts(db)?;
+    let has_grown_rows = version < WITH_TEXTS && add_texts(db)?;
     if version < 3 || has_grown_rows {
         db.execute_batch(PURGE_FRAGMENTS)?;
     }

@@ -1,4 +1,4 @@
--- The tables of a copy; writes.sql has the views of entries. docs/reference/monitor.md describes those that people query.
+-- The tables of a copy; entries.sql has the views of entries. docs/reference/monitor.md describes those that people query.
 
 CREATE TABLE copy (
     chain_id TEXT NOT NULL,

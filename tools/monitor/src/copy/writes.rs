@@ -3,6 +3,9 @@
 //! The view `entries` shows each write like an entry of the kind `named-value`, so a query for that kind cannot
 //! overlook a version. Such queries identify a version by its `leaf`, which therefore has the write's position as
 //! its fraction: 17.002 is the third write at leaf 17.
+//!
+//! A deletion is such a row, too. Its `body_status` in the view is always `deleted`, whereas that in the table says
+//! whether the copy has the name and the reason.
 
 use bytes::Bytes;
 use cairn_ledger::apps::kv::recorded;
@@ -12,7 +15,8 @@ use cairn_proto::v1::EntryKind;
 use rusqlite::{Connection, params};
 
 use super::error::Result;
-use crate::feed::body_json;
+use super::migrate::WITH_DELETIONS;
+use crate::feed::{body_json, deletion_json};
 
 /// The columns that follow from a write and its value.
 #[derive(Debug, PartialEq)]
@@ -25,22 +29,35 @@ struct Columns {
     version: Option<i64>,
     visibility: String,
     body: Option<String>,
+    deleted: bool,
 }
 
-/// Creates the table and the views of entries, unless the copy has the table.
+/// Creates the table and the views of entries, or adds deletions to those of an earlier release.
 pub(super) fn create(db: &Connection) -> rusqlite::Result<()> {
-    let mut table = db.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'cairn_writes'")?;
-    if table.exists([])? {
+    let has_column = |name: &str| {
+        let mut column =
+            db.prepare("SELECT 1 FROM pragma_table_info('cairn_writes') WHERE name = ?")?;
+        column.exists([name])
+    };
+    if has_column("deleted")? {
         return Ok(());
     }
-    let schema = include_str!("writes.sql");
-    db.execute_batch(&format!("SAVEPOINT writes; {schema} RELEASE writes;"))
+    let table = if has_column("record")? {
+        // This rewrites no row, so it leaves no fragment of a restricted value.
+        "ALTER TABLE cairn_writes ADD deleted INTEGER NOT NULL DEFAULT FALSE;"
+    } else {
+        include_str!("writes.sql")
+    };
+    let views = include_str!("entries.sql");
+    db.execute_batch(&format!(
+        "SAVEPOINT writes; {table} {views} RELEASE writes;"
+    ))
 }
 
 /// Adds the writes of the transaction whose row in `records` has the number `record`.
 pub(super) fn add(db: &Connection, record: i64, transaction: &BlockEntry) -> Result<()> {
     let mut insert =
-        db.prepare_cached("INSERT INTO cairn_writes VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)")?;
+        db.prepare_cached("INSERT INTO cairn_writes VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)")?;
     for (row, value) in columns(transaction).zip(&transaction.signed.values) {
         let body_status = match row.body {
             Some(_) => "present",
@@ -58,6 +75,7 @@ pub(super) fn add(db: &Connection, record: i64, transaction: &BlockEntry) -> Res
             body_status,
             row.body,
             (!value.is_empty()).then_some(&value[..]),
+            row.deleted,
         ])?;
     }
     Ok(())
@@ -74,12 +92,22 @@ pub(super) fn values(db: &Connection, record: i64) -> Result<Vec<Bytes>> {
     Ok(values.collect::<rusqlite::Result<_>>()?)
 }
 
-/// Whether the stored rows are those of the verified transaction.
-pub(super) fn are_intact(db: &Connection, record: i64, transaction: &BlockEntry) -> Result<bool> {
-    let mut select = db.prepare_cached(
-        "SELECT entry, position, leaf, name_hash, version, visibility, body
-        FROM cairn_writes WHERE record = ? ORDER BY position",
-    )?;
+/// Whether the stored rows are those of the verified transaction. `version` is that of the tables.
+pub(super) fn are_intact(
+    db: &Connection,
+    version: u32,
+    record: i64,
+    transaction: &BlockEntry,
+) -> Result<bool> {
+    let deleted = if version < WITH_DELETIONS {
+        "FALSE"
+    } else {
+        "deleted"
+    };
+    let mut select = db.prepare_cached(&format!(
+        "SELECT entry, position, leaf, name_hash, version, visibility, body, {deleted}
+        FROM cairn_writes WHERE record = ? ORDER BY position"
+    ))?;
     let stored = select.query_map([record], |row| {
         Ok(Columns {
             entry: row.get(0)?,
@@ -89,6 +117,7 @@ pub(super) fn are_intact(db: &Connection, record: i64, transaction: &BlockEntry)
             version: row.get(4)?,
             visibility: row.get(5)?,
             body: row.get(6)?,
+            deleted: row.get(7)?,
         })
     })?;
     let stored: Vec<Columns> = stored.collect::<rusqlite::Result<_>>()?;
@@ -118,7 +147,12 @@ fn columns(transaction: &BlockEntry) -> impl Iterator<Item = Columns> {
                 name_hash: write.name_hash.to_string(),
                 version: write.version.and_then(|version| version.try_into().ok()),
                 visibility: visibility.to_owned(),
-                body: body_json(EntryKind::NamedValue, value),
+                body: if write.is_deletion {
+                    deletion_json(value)
+                } else {
+                    body_json(EntryKind::NamedValue, value)
+                },
+                deleted: write.is_deletion,
             }
         })
 }

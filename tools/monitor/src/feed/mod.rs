@@ -29,7 +29,9 @@ use cairn_proto::v1::{self, EntryKind};
 use prost::Message as _;
 
 pub(crate) use self::authors::Authors;
-pub(crate) use self::verify::{Dispute, Fault, Replay, Verified, body_json, dispute};
+pub(crate) use self::verify::{
+    Dispute, Fault, Replay, Verified, body_json, deletion_json, dispute,
+};
 use self::verify::{Received, verify};
 use crate::deadline::Deadline;
 use crate::worker::Worker;

@@ -82,9 +82,25 @@ pub(crate) fn body_json(kind: EntryKind, body: &[u8]) -> Option<String> {
     let mut value = value.ok()?;
     if kind == EntryKind::NamedValue {
         let put: v1::NamedValue = canonical::decode(body).ok()?;
+        // Only a deletion may have a reason. So the JSON of a value is the same as in the rows of earlier releases.
+        if !put.reason.is_empty() {
+            return None;
+        }
+        value.as_object_mut()?.retain(|name, _| name != "reason");
         value["text"] = str::from_utf8(&put.value).ok().into();
     }
     Some(value.to_string())
+}
+
+/// The `NamedValue` of a deletion as JSON. Its value is null, so that no query takes it for an empty one.
+pub(crate) fn deletion_json(bytes: &[u8]) -> Option<String> {
+    let deletion: v1::NamedValue = canonical::decode(bytes)
+        .ok()
+        .filter(|_| !bytes.is_empty())?;
+    let mut fields = cairn_json::write::typed(&deletion);
+    fields["value"] = serde_json::Value::Null;
+    fields["text"] = serde_json::Value::Null;
+    Some(fields.to_string())
 }
 
 /// Verifies blocks, of which the first `replayed` are prepared for their replay. Returns those up to

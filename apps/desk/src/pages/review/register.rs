@@ -1,5 +1,7 @@
-//! The review of a draft that writes to a register: each name, version and value, and what it replaces.
+//! The review of a draft that writes to a register: each name, version and value or deletion, what it replaces, and
+//! the conditions.
 
+use cairn_admin::register_conditions::{self, Condition, Status};
 use cairn_admin::register_review::{self, Excerpt, Replaces, Write};
 use cairn_client::kv::Content;
 use cairn_client::session::Session;
@@ -25,6 +27,11 @@ pub async fn explain(
     } else {
         register_review::with_replaced(session, entry).await?
     };
+    let conditions = if is_recorded {
+        register_conditions::of_draft(entry)?
+    } else {
+        register_conditions::with_status(session, entry).await?
+    };
     let author = authors::of_key(session, &drafts::envelope(entry)?.author).await?;
     let author = author.map_or_else(|| msg.unknown_signer(), |signer| signer.author.name);
     let total = count(writes.len() as u64);
@@ -39,17 +46,36 @@ pub async fn explain(
     if public < writes.len() {
         disclosure.push(msg.writes_are_restricted());
     }
+    let deletions = writes
+        .iter()
+        .filter(|write| write.recorded.is_deletion)
+        .count();
+    let mut consequences = Vec::new();
+    if deletions > 0 {
+        consequences.push(msg.effect_of_deletions(count(deletions as u64), &total));
+        disclosure.push(msg.deletions_are_public());
+    }
+    consequences.push(if deletions < writes.len() {
+        msg.effect_of_writes()
+    } else {
+        msg.deletions_are_atomic()
+    });
+    let mut particulars = rows(msg, &writes, is_recorded);
+    for (number, condition) in (1..).zip(&conditions) {
+        let label = msg.condition_number(count(number));
+        particulars.push((label, of_condition(msg, condition, is_recorded)));
+    }
     Ok(Explanation {
         title: msg.writes_to_register(untrusted_str(&author), &total),
-        facts: rows(msg, &writes, is_recorded),
-        consequences: vec![msg.effect_of_writes()],
+        facts: particulars,
+        consequences,
         undo: msg.undone_by_later_version(),
         disclosure: disclosure.join(msg.pick("", " ")),
         ..Explanation::default()
     })
 }
 
-/// The facts of a draft with these writes.
+/// The first facts of a draft: one for each write.
 pub fn rows(msg: Messages, writes: &[Write], is_recorded: bool) -> Vec<(String, Markup)> {
     let row = |(number, write): (u64, &Write)| {
         (
@@ -84,8 +110,16 @@ fn of_write(msg: Messages, write: &Write, is_recorded: bool) -> Markup {
             msg.version_of_value(),
             html! { (content.version) " · " (visibility) },
         ),
-        (msg.new_value(), value(msg, &Excerpt::whole(&content.value))),
     ];
+    rows.push(if write.recorded.is_deletion {
+        let deletion = html! {
+            strong.red { (msg.name_is_deleted()) } " "
+            @if content.reason.is_empty() { (msg.no_deletion_reason()) } @else { (reason(msg, &content.reason)) }
+        };
+        (msg.deletion_of_name(), deletion)
+    } else {
+        (msg.new_value(), value(msg, &Excerpt::whole(&content.value)))
+    });
     if !is_recorded {
         rows.push((msg.replaces_value(), replaced(msg, write)));
     }
@@ -101,16 +135,55 @@ fn replaced(msg: Messages, write: &Write) -> Markup {
             Replaces::Conflict(latest) => {
                 strong.red { (msg.write_conflicts(write.content.version.saturating_sub(1), latest)) }
             }
+            Replaces::NothingToDelete => { strong.red { (msg.nothing_to_delete()) } }
             Replaces::Version(version) => {
                 @let number = version.state.version;
                 @match &version.content {
                     Content::Present(bytes) => { (msg.replaced_version(number)) (value(msg, &Excerpt::beginning(bytes))) }
                     Content::Withheld => { (msg.replaced_is_restricted(number)) }
                     Content::Erased(_) => { (msg.replaced_is_erased(number)) }
+                    Content::Deleted(_) => {
+                        strong { (msg.replaced_is_deletion(number)) } " "
+                        @if let Some(text) = version.content.reason() { (reason(msg, text)) }
+                    }
                 }
             }
         }
     }
+}
+
+fn of_condition(msg: Messages, condition: &Condition, is_recorded: bool) -> Markup {
+    let name = match &condition.name {
+        Some(name) => (
+            msg.name_in_register(),
+            html! { strong { (untrusted(name)) } },
+        ),
+        None => (
+            msg.hash_of_name(),
+            html! { code { (condition.name_hash.to_string()) } },
+        ),
+    };
+    let required = html! {
+        @if condition.version == 0 { (msg.requires_no_version()) } @else { (msg.requires_version(condition.version)) }
+    };
+    let status = html! {
+        @match condition.status {
+            Status::Unknown => { (msg.replaced_is_unknown()) }
+            Status::Holds => { (msg.condition_holds()) }
+            Status::HoldsAsDeleted => { (msg.condition_holds_as_deleted()) }
+            Status::Fails(0) => { strong.red { (msg.condition_lacks_name()) } }
+            Status::Fails(latest) => { strong.red { (msg.condition_fails(latest)) } }
+        }
+    };
+    let mut rows = vec![name, (msg.condition_requires(), required)];
+    if !is_recorded {
+        rows.push((msg.condition_now(), status));
+    }
+    facts(&rows)
+}
+
+fn reason(msg: Messages, text: &str) -> Markup {
+    html! { (msg.deletion_reason()) (value(msg, &Excerpt::whole(text.as_bytes()))) }
 }
 
 fn value(msg: Messages, excerpt: &Excerpt) -> Markup {

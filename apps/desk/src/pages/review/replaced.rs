@@ -76,7 +76,10 @@ pub async fn add(
             }
         }
     }
-    explanation.facts = register::rows(msg, &writes, false);
+    let rows = register::rows(msg, &writes, false);
+    for (fact, row) in explanation.facts.iter_mut().zip(rows) {
+        *fact = row;
+    }
     Ok(html! {})
 }
 

@@ -7,8 +7,10 @@
 use std::path::Path;
 use std::time::Duration;
 
+use cairn_admin::draft_changes;
 use cairn_admin::entries;
 use cairn_admin::members::{granter_review, old_keys, review};
+use cairn_admin::register_conditions::{self, Condition};
 use cairn_admin::register_review::{self, Write};
 use cairn_audit::lottery::state::Proven;
 use cairn_client::authors::AuthorNames;
@@ -20,9 +22,9 @@ use cairn_client::{drafts, system};
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_office::code::order::effect;
+use cairn_office::erasure;
 use cairn_office::gate::gate_needs;
 use cairn_office::lottery::{open, told};
-use cairn_office::{draft_changes, erasure};
 use cairn_proto::v1::{self, EntryKind};
 
 use crate::exit::Failure;
@@ -48,6 +50,8 @@ pub struct Context {
     pub erases: Vec<Bilingual>,
     /// What it writes to a register.
     pub writes: Vec<Write>,
+    /// The versions that it requires of other names in the register.
+    pub conditions: Vec<Condition>,
     /// What it changes, if it is about members.
     pub review: Option<ReviewView>,
     /// What the keys can still do that it replaces or drops.
@@ -89,6 +93,7 @@ impl Context {
             erases,
             gates: gate_needs::on_ledger(session, entry).await,
             writes: register_review::with_replaced(session, entry).await?,
+            conditions: register_conditions::with_status(session, entry).await?,
             review,
             restart: None,
             outdated: None,
@@ -189,6 +194,7 @@ impl Context {
         let mut offline = Context {
             erases: erasure.iter().flat_map(erasure::stated).collect(),
             writes: register_review::of_draft(entry)?,
+            conditions: register_conditions::of_draft(entry)?,
             gates: gate_needs::of_draft(entry),
             steps: Steps::of_new_key(entry, &names),
             names,

@@ -38,13 +38,15 @@ const COLUMNS: [&str; 16] = [
 ];
 
 /// The further columns for a value under a name, each with its key in the value's facts.
-const VALUE_COLUMNS: [(&str, &str); 6] = [
+const VALUE_COLUMNS: [(&str, &str); 8] = [
     ("value_standing", "standing"),
     ("value_as_of", "latest_as_of"),
     ("author_revoked", "author_revoked"),
     ("value_name", "name"),
     ("value_version", "version"),
     ("value_text", "text"),
+    ("is_deletion", "is_deletion"),
+    ("deletion_reason", "reason"),
 ];
 const TOO_LONG: &str = "too long for a cell; JSON lines have all of it";
 
@@ -152,7 +154,9 @@ impl Csv {
             for (_, key) in self.value_columns() {
                 match &value[key] {
                     Value::Null => row.push(""),
-                    Value::String(text) if !["name", "text"].contains(key) => row.push(text),
+                    Value::String(text) if !["name", "text", "reason"].contains(key) => {
+                        row.push(text)
+                    }
                     Value::String(text) if visible::escape(text).len() > MAX_CELL_BYTES => {
                         row.push(TOO_LONG);
                     }

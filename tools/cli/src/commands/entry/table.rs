@@ -116,8 +116,21 @@ impl Row {
     }
 }
 
-/// The names are in quotes, so that none can pass for a remark.
+/// The names that get a value, and then those that are deleted.
 fn names(writes: &[RecordedWrite]) -> String {
+    let (deletions, puts): (Vec<_>, Vec<_>) = writes.iter().partition(|write| write.is_deletion);
+    let mut parts = Vec::new();
+    if !puts.is_empty() {
+        parts.push(first_names(&puts));
+    }
+    if !deletions.is_empty() {
+        parts.push(format!("deletes {}", first_names(&deletions)));
+    }
+    parts.join("; ")
+}
+
+/// The names are in quotes, so that none can pass for a remark.
+fn first_names(writes: &[&RecordedWrite]) -> String {
     let contents = writes.iter().filter_map(|write| write.content.as_ref());
     let mut known = Vec::from_iter(contents.map(|content| content.name.as_str()));
     known.sort_unstable();

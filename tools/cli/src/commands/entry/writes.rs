@@ -20,7 +20,12 @@ pub fn of_receipt(writes: &[RecordedWrite]) -> String {
         } else {
             "restricted"
         };
-        format!("{}, {visibility}", heading(write))
+        let deletion = if write.is_deletion {
+            ", a deletion"
+        } else {
+            ""
+        };
+        format!("{}, {visibility}{deletion}", heading(write))
     })
 }
 
@@ -28,6 +33,9 @@ pub fn of_receipt(writes: &[RecordedWrite]) -> String {
 pub fn with_standings(values: &ValuesNow) -> String {
     first_lines(&values.writes, |now| {
         let standing = match now.standing {
+            Some(ValueStatus::Replaced(version)) if now.is_name_deleted => {
+                format!("replaced: version {version} deleted the name")
+            }
             Some(ValueStatus::Replaced(version)) => format!("replaced by version {version}"),
             _ => now.standing_key().replace('-', " "),
         };
@@ -46,10 +54,10 @@ fn heading(write: &RecordedWrite) -> String {
 }
 
 fn value(now: &WriteNow) -> String {
-    versions::value(&match (&now.write.content, now.missing) {
-        (Some(content), _) => Content::Present(content.value.clone()),
-        (None, Some(Missing::Erased(leaf))) => Content::Erased(leaf),
-        (None, _) => Content::Withheld,
+    let is_deletion = now.write.is_deletion;
+    versions::value(&match &now.write.content {
+        Some(content) => Content::shown(content, is_deletion),
+        None => Content::missing(now.missing.and_then(Missing::erased_by), is_deletion),
     })
 }
 

@@ -103,9 +103,9 @@ pub struct ItemView {
     state: &'static str,
     /// The missing approvals, the reason of a rejection, or the lottery of tags.
     detail: String,
-    /// The first names that the draft writes to a register.
+    /// The first names that the draft writes to a register, or deletes.
     #[serde(skip)]
-    names: Option<String>,
+    writes: Option<String>,
     /// To compare a draft by telephone.
     digits: Option<String>,
     refusals: Vec<Refusal>,
@@ -145,7 +145,7 @@ impl ItemView {
                     count(tags.inner_tags.len() as u64 / 32),
                     hex::encode(&tags.lottery_id)
                 ),
-                names: None,
+                writes: None,
                 digits: None,
                 refusals: Vec::new(),
             },
@@ -157,7 +157,7 @@ impl ItemView {
                 let writes = register_review::of_draft(&draft.entry).unwrap_or_default();
                 ItemView {
                     id,
-                    names: (!writes.is_empty()).then(|| register_review::names(&writes)),
+                    writes: register_review::summary(writes),
                     kind: form::kind_word(envelope.kind()),
                     from: author.map(|author| author.author.name).unwrap_or_default(),
                     sent: timestamp(draft.sent_ms),
@@ -174,8 +174,8 @@ impl ItemView {
     pub fn row(&self) -> Vec<String> {
         let refusals = self.refusals.iter();
         let refusals = refusals.map(|it| format!("refused by {}: {}", it.by, it.reason));
-        let names = self.names.iter().map(|names| format!("writes {names}"));
-        let details = names
+        let writes = self.writes.iter().cloned();
+        let details = writes
             .chain(refusals)
             .chain(Some(self.detail.clone()).filter(|it| !it.is_empty()));
         vec![

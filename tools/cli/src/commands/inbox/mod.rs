@@ -6,13 +6,14 @@ mod items;
 
 use std::path::PathBuf;
 
+use cairn_admin::draft_changes;
 use cairn_admin::draft_state::{AuthorKey, Reader};
 use cairn_client::inbox::{self, Content, Credential};
 use cairn_client::session::{self, Session};
 use cairn_client::submit::entry_id;
 use cairn_client::{drafts, key_file};
 use cairn_ledger::entry::Signer;
-use cairn_office::{draft_changes, inbox as office};
+use cairn_office::inbox as office;
 use cairn_proto::v1::{self, DraftAction};
 use clap::{Args, Subcommand};
 use serde::Serialize;

@@ -6,7 +6,9 @@ use cairn_proto::v1::EntryKind;
 use super::Desk;
 use super::html::{forms, text};
 use crate::fake::genesis::{HEALTH, public};
-use crate::inbox::approvers::{BATCH, LABORATORY, named_value, transaction, with_laboratory};
+use crate::inbox::approvers::{
+    BATCH, LABORATORY, deletion, named_value, transaction, with_laboratory,
+};
 use crate::inbox::key_file;
 use crate::scene::live::Live;
 use crate::values::assert_in_order;
@@ -94,6 +96,25 @@ fn the_draft_of_a_named_value_has_the_same_review() {
         &super::values::page_of(&desk, &entry),
         &["batch/1", "Public for ever", "failed", "passed", "Sign"],
     );
+}
+
+#[test]
+fn the_review_of_a_deletion_has_its_reason_and_the_conditions() {
+    let live = Live::of(with_laboratory());
+    live.node.renews();
+    let desk = Desk::of(&live, "en", &["health"]);
+    let expected = [
+        "batch/1",
+        "This write deletes the name",
+        "mixed up",
+        "passed",
+        "Condition 1",
+        "The condition holds",
+        "Condition 2",
+        "Deleted names: 1 of 1",
+    ];
+    let page = super::values::page_of(&desk, &deletion(&live.ledger));
+    assert_in_order(&page, &expected);
 }
 
 #[test]

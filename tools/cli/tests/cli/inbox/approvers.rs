@@ -98,6 +98,21 @@ pub fn transaction(ledger: &Ledger, rows: &[Row]) -> v1::SignedEntry {
     )
 }
 
+/// The laboratory's draft that deletes "batch/1", if "batch/2" has version 1 and "batch/3" was never written.
+pub fn deletion(ledger: &Ledger) -> v1::SignedEntry {
+    let key = key(LABORATORY);
+    let writer = Writer::new(ledger.chain.id, Hash(key.verifying_key().to_bytes()), &key);
+    let write = writer
+        .prepare_deletion("batch/1", "<b>mixed up", true, 2)
+        .unwrap();
+    let conditions = [("batch/2", 1), ("batch/3", 0)].map(|(name, version)| v1::Condition {
+        name_hash: kv::name_hash(&public(LABORATORY), name).to_bytes(),
+        version,
+    });
+    let draft = kv::transaction_with(vec![write], conditions.into());
+    signed(ledger, draft, &[LABORATORY])
+}
+
 /// The laboratory's draft of a `NAMED_VALUE`.
 pub fn named_value(ledger: &Ledger, row: Row) -> v1::SignedEntry {
     let draft = put(&row).draft(
@@ -360,6 +375,38 @@ fn a_draft_that_has_lost_a_conflict_says_so_and_is_not_submitted() {
     );
     let status = live.node.ledger().status(&entry_id(&entry));
     assert_eq!(status.state(), v1::EntryState::Unknown);
+}
+
+#[test]
+fn the_approver_reads_a_deletion_with_its_reason_and_the_conditions() {
+    let live = live();
+    let entry = deletion(&live.ledger);
+    let path = file(&live, &entry);
+    inbox(&live, LABORATORY, &["send", &path]);
+    let key = key_file(&live, HEALTH);
+    let list = || printed(&live.args(&["inbox", "list", "--key", &key]));
+    let show = || printed(&live.args(&["entry", "show", &path]));
+    assert!(list().contains("deletes \"batch/1\""));
+    let shown = show();
+    assert_in_order(
+        &shown,
+        &["batch/1", "DELETION", "| <b>mixed up\n", "| passed\n"],
+    );
+    for condition in ["version 1; that holds", "never written; that holds"] {
+        assert!(shown.contains(condition), "{shown}");
+    }
+
+    live.node
+        .change(|ledger| record(ledger, &[("batch/3", b"first", 1, true)]));
+    assert_in_order(
+        &show(),
+        &[
+            "\"batch/3\"",
+            "CONFLICT: the latest version is 1",
+            "would reject",
+        ],
+    );
+    assert!(list().contains("requires another version of \"batch/3\""));
 }
 
 #[test]

@@ -11,7 +11,7 @@ use proptest::prelude::*;
 use serde_json::Value;
 use tonic::Code;
 
-use super::approvers::{LABORATORY, with_laboratory};
+use super::approvers::{LABORATORY, deletion, with_laboratory};
 use super::key_file;
 use crate::command::cairn;
 use crate::fake::error;
@@ -222,6 +222,24 @@ fn an_inbox_that_fails_gives_only_a_warning() {
         exits(0, &live, OFFICES[2], "entry sign revoke.draft --yes")
             .contains("the inbox was not read")
     );
+}
+
+#[test]
+fn a_deletion_replaces_a_waiting_put_but_a_condition_ties_no_drafts_together() {
+    let live = live();
+    let entry = deletion(&live.ledger);
+    live.write("delete.draft", write_draft(&entry));
+    exits(0, &live, LABORATORY, "inbox send delete.draft");
+    let sign = |code, id: &str| exits(code, &live, HEALTH, &format!("inbox sign {id} --yes"));
+    // The deletion has a condition on this name.
+    let (other, _) = put(&live, 11, "batch/3 passed");
+    assert!(!exits(0, &live, HEALTH, "entry show delete.draft").contains("OUTDATED"));
+    sign(0, &entry_id(&entry).to_string());
+    sign(0, &other[0]);
+
+    let (mistaken, _) = put(&live, 11, "batch/3 failed");
+    exits(11, &live, LABORATORY, "kv delete batch/3");
+    assert!(sign(1, &mistaken[0]).contains("withdrawn"));
 }
 
 #[test]

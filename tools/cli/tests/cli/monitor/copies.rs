@@ -411,7 +411,7 @@ fn a_damaged_or_foreign_copy_is_refused_with_the_cause_and_stays_as_it_is() {
             "PRAGMA application_id = 1",
             "another application's database",
         ),
-        ("PRAGMA user_version = 5", "use a newer version of Cairn"),
+        ("PRAGMA user_version = 6", "use a newer version of Cairn"),
         ("DROP TABLE orders", "the table orders is missing"),
         (
             "DELETE FROM records WHERE reason IS NOT NULL",

@@ -24,17 +24,17 @@ JOIN entries e USING (leaf) JOIN authors a ON a.id = e.author
 ORDER BY a.id, v.name";
 
 /// The name, version, status and text of each latest version.
-fn latest(auditor: &Auditor) -> Vec<String> {
+pub(super) fn latest(auditor: &Auditor) -> Vec<String> {
     let rows = auditor.query(RELEASED_QUERY);
     let last_columns = |row: &String| row.splitn(4, '|').last().unwrap().to_owned();
     rows.iter().map(last_columns).collect()
 }
 
-fn follow(auditor: &Auditor, ledger: &Ledger, exit_code: i32) -> Run {
+pub(super) fn follow(auditor: &Auditor, ledger: &Ledger, exit_code: i32) -> Run {
     auditor.once(&[&Node::for_auditors(ledger).url], &["--check"], exit_code)
 }
 
-fn is_in_files(auditor: &Auditor, secret: &str) -> bool {
+pub(super) fn is_in_files(auditor: &Auditor, secret: &str) -> bool {
     let files = fs::read_dir(auditor.path("")).unwrap();
     let files = Vec::from_iter(files.map(|file| fs::read(file.unwrap().path()).unwrap()));
     let content = String::from_utf8_lossy(&files.concat()).into_owned();

@@ -12,7 +12,7 @@ use crate::fake::{Ledger, Node};
 use crate::scene::live::Live;
 use crate::values::assert_in_order;
 
-fn write_of<'a>(entry: &'a Value, name: &str) -> &'a Value {
+pub(super) fn write_of<'a>(entry: &'a Value, name: &str) -> &'a Value {
     let mut writes = entry["writes"].as_array().unwrap().iter();
     writes
         .find(|write| write["name_hash"] == name_hash(name).to_string())
@@ -104,9 +104,9 @@ fn each_write_has_its_standing_and_an_erased_value_is_told_from_a_withheld_one()
         &of_name,
         &[
             ",replaced,",
-            ",a,1,a-first\n",
+            ",a,1,a-first,false,\n",
             ",latest,",
-            ",a,2,a-second\n",
+            ",a,2,a-second,false,\n",
         ],
     );
 }

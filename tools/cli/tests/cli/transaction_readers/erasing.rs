@@ -10,14 +10,14 @@ use crate::fake::genesis::{HEALTH, public};
 use crate::scene::live::Live;
 use crate::values::{assert_in_order, put};
 
-fn erase_line(live: &Live, flags: &str) -> String {
+pub(super) fn erase_line(live: &Live, flags: &str) -> String {
     let key = live.key("notary");
     let draft = live.path("erase.draft");
     format!("entry erase {flags} --legal-basis 47 --key {key} --out {draft} --yes")
 }
 
 /// Drafts, signs and submits an erasure. Returns its review.
-fn erase(live: &Live, flags: &str) -> String {
+pub(super) fn erase(live: &Live, flags: &str) -> String {
     printed(live, &erase_line(live, flags));
     let draft = live.path("erase.draft");
     let review = printed(live, &format!("entry check {draft}"));

@@ -1,12 +1,14 @@
 //! Transactions outside of `cairn kv`: no reader shows an older version as the latest one, or keeps an erased value.
 //!
 //! - `copies`: the monitor's copy, and replays.
+//! - `deletions`: deleted names, in all of these readers.
 //! - `entries`: searches, reports and proofs.
 //! - `erasing`: drafts that erase values, and their reviews.
 //! - `name_reports`: the report on a name, and its proofs.
 //! - `tables`: names and authors in the tables for people.
 
 mod copies;
+mod deletions;
 mod entries;
 mod erasing;
 mod name_reports;
@@ -62,6 +64,10 @@ fn transact_as(
         writer.prepare(&put, *version).unwrap()
     };
     let made = kv::transaction(writes.iter().map(prepare).collect());
+    offer(ledger, made, signers)
+}
+
+fn offer(ledger: &mut Ledger, made: Draft, signers: &[u8]) -> v1::SignedEntry {
     let timed = ledger.draft(made.kind, &made.subject, &());
     let draft = Draft {
         nonce: timed.nonce,

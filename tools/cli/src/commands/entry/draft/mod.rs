@@ -8,6 +8,7 @@
 //! `view` is the review, `context` adds the details that need a node, `writes` shows the values
 //! of a register, and `send` delivers a new draft to the other offices.
 
+mod conditions;
 mod send;
 mod view;
 mod writes;

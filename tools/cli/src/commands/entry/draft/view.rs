@@ -14,6 +14,7 @@ use cairn_proto::v1;
 use serde::Serialize;
 
 use super::Context;
+use super::conditions::ConditionsView;
 use super::writes::WritesView;
 use crate::disclosure::public_part;
 use crate::exit::Failure;
@@ -35,6 +36,9 @@ pub(super) struct DraftView {
     /// What it writes to a register.
     #[serde(skip_serializing_if = "WritesView::is_empty")]
     writes: WritesView,
+    /// The versions that it requires of other names in the register.
+    #[serde(skip_serializing_if = "ConditionsView::is_empty")]
+    conditions: ConditionsView,
     /// The authors that the form names by their ids.
     names: Vec<Named>,
     /// Why the draft can no longer be signed or recorded.
@@ -127,9 +131,11 @@ impl DraftView {
         };
         let disclosure = kind.disclosure(envelope.visibility());
         let writes = WritesView(context.writes.clone());
+        let conditions = ConditionsView(context.conditions.clone());
         let outdated = context.outdated.as_ref().map(Failure::to_string);
         let mut warnings = context.warnings.clone();
         warnings.extend(writes.warning());
+        warnings.extend(conditions.warning());
         if let Some(id) = approver::of_draft(entry) {
             let name = Some(names.get(&id)).filter(|name| !name.is_empty());
             let name = name.map_or_else(|| hex::encode(&id), str::to_owned);
@@ -143,6 +149,7 @@ impl DraftView {
         };
         Ok(DraftView {
             writes,
+            conditions,
             public_fields: disclosure.public.iter().map(|field| field.name).collect(),
             public_part,
             entry_id: entry_id(entry).to_string(),
@@ -223,7 +230,10 @@ impl DraftView {
         if let Some(rows) = &self.rows {
             lines.insert(2, line("rows", rows));
         }
-        lines.splice(2..2, self.writes.table());
+        lines.splice(
+            2..2,
+            [self.writes.table(), self.conditions.table()].concat(),
+        );
         // Last, next to the question whether to sign.
         lines.extend(self.review.iter().flat_map(ReviewView::table));
         lines.extend(self.erases.iter().map(|note| line("erases", note)));

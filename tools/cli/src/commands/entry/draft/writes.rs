@@ -1,4 +1,4 @@
-//! Shows what a draft writes to a register: each name, version and value, who can read it, and what it replaces.
+//! Shows what a draft writes to a register: each name, version and value or deletion, who can read it, and what it replaces.
 
 use cairn_admin::register_review::{Excerpt, Replaces, Write};
 use cairn_client::json::kv as json;
@@ -31,7 +31,11 @@ impl WritesView {
             .iter()
             .filter(|write| write.recorded.is_public)
             .count();
-        let hashes = "the version and a hash of each name";
+        let hashes = if self.0.iter().any(|write| write.recorded.is_deletion) {
+            "the version and a hash of each name, and which of them are deleted"
+        } else {
+            "the version and a hash of each name"
+        };
         if public == 0 {
             return format!("{hashes}, but no name and no value");
         }
@@ -44,7 +48,12 @@ impl WritesView {
 
     /// What to consider before signing.
     pub fn warning(&self) -> Option<String> {
-        let is_conflict = |write: &&Write| matches!(write.replaces, Replaces::Conflict(_));
+        let is_conflict = |write: &&Write| {
+            matches!(
+                write.replaces,
+                Replaces::Conflict(_) | Replaces::NothingToDelete
+            )
+        };
         let conflicts = self.0.iter().filter(is_conflict).count();
         (conflicts > 0).then(|| {
             format!(
@@ -67,10 +76,21 @@ fn lines(write: &Write) -> [(String, String); 3] {
         "restricted"
     };
     let heading = format!("version {}, {visibility}", content.version);
+    let change = if !write.recorded.is_deletion {
+        line("  value", quoted(&heading, &content.value, Excerpt::whole))
+    } else if content.reason.is_empty() {
+        line("  DELETION", format!("{heading}, without a reason"))
+    } else {
+        let heading = format!("{heading}, with a reason");
+        line(
+            "  DELETION",
+            quoted(&heading, content.reason.as_bytes(), Excerpt::whole),
+        )
+    };
     [
         // The name has a line of its own, so that it cannot imitate the visibility.
         line("name", visible::escape(&content.name)),
-        line("  value", quoted(&heading, &content.value, Excerpt::whole)),
+        change,
         line("  replaces", replaced(write)),
     ]
 }
@@ -88,6 +108,9 @@ fn replaced(write: &Write) -> String {
                 "CONFLICT: it expects version {expected}, but the latest version is {latest}"
             );
         }
+        Replaces::NothingToDelete => {
+            return "CONFLICT: the name has no value to delete".to_owned();
+        }
         Replaces::Version(version) => version,
     };
     let visibility = if version.is_public {
@@ -102,6 +125,16 @@ fn replaced(write: &Write) -> String {
             format!("{heading}; only the key of the author or the approver can read it")
         }
         Content::Erased(_) => format!("{heading}, erased"),
+        Content::Deleted(_) => {
+            let heading = format!("{heading}, which DELETED the name");
+            match version.content.reason() {
+                Some(reason) => {
+                    let heading = format!("{heading} with a reason");
+                    quoted(&heading, reason.as_bytes(), Excerpt::whole)
+                }
+                None => heading,
+            }
+        }
     }
 }
 
@@ -130,6 +163,7 @@ fn to_json(write: &Write) -> Value {
         Replaces::Nothing => json!({ "state": "absent", "version": 0 }),
         Replaces::Recorded => json!({ "state": "recorded" }),
         Replaces::Conflict(latest) => json!({ "state": "conflict", "version": latest }),
+        Replaces::NothingToDelete => json!({ "state": "nothing-to-delete" }),
         Replaces::Version(version) => {
             let value = version.content.value();
             json!({
@@ -138,6 +172,7 @@ fn to_json(write: &Write) -> Value {
                 "is_public": version.is_public,
                 "value": value.map(hex::encode),
                 "text": value.and_then(|value| str::from_utf8(value).ok()),
+                "reason": version.content.reason(),
             })
         }
     };
