@@ -23,6 +23,12 @@ pub const UNDECIDED: &str = "UNDECIDED";
 pub const HISTORY_CHANGED: &str = "HISTORY_CHANGED";
 /// The application has closed the session, the watch or the stream.
 pub const SESSION_CLOSED: &str = "SESSION_CLOSED";
+/// The proof does not show which version of a name held at the requested time.
+pub const VALUE_UNCERTAIN: &str = "VALUE_UNCERTAIN";
+/// The name is deleted, or was deleted at the requested time.
+pub const VALUE_DELETED: &str = "VALUE_DELETED";
+/// The name has no version with the requested number.
+pub const VERSION_NOT_FOUND: &str = "VERSION_NOT_FOUND";
 /// A node's answer is false, or lacks its proof.
 pub(crate) const WRONG_ANSWER: &str = "WRONG_ANSWER";
 

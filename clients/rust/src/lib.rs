@@ -124,6 +124,7 @@
 // | | `wait` | waiting for a time, or for a certificate |
 // | reading | `proofs` | proofs as files |
 // | | `entries`, `authors`, `author_search` | recorded entries; authors by key, id or name |
+// | | `author_entries` | the proof that a list has all entries of an author |
 // | | `index`, `inclusion` | searches in the members' indexes; proofs of many entries |
 // | | `history` | whether checkpoints are of one history |
 // | | `member_changes` | the differences between two sets of members |
@@ -151,6 +152,7 @@
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
 pub mod age;
+pub mod author_entries;
 pub mod author_search;
 pub mod authors;
 pub mod bad_lines;

@@ -46,6 +46,18 @@ pub fn verify_file(chain_id: &Hash, file: &[u8]) -> Result<Value, proof::Unprove
     proof::verify_at(chain_id, file, None, ReadingTime::Clock(system::now_ms()))
 }
 
+/// Fails if the proof of a list has so many encoded `bytes` that verifiers would refuse its file.
+pub fn check_size_of_list(bytes: usize) -> Result<(), Failure> {
+    // The text of a file has Base64 and line breaks, which add less than three eighths.
+    if bytes <= verify::MAX_FILE_BYTES / 11 * 8 {
+        return Ok(());
+    }
+    Err(Failure::failed(format!(
+        "the list does not fit into a proof file, which has at most {} MiB; specify a shorter period",
+        verify::MAX_FILE_BYTES >> 20
+    )))
+}
+
 /// Whether only its owner may read a saved copy of this proof.
 pub fn is_private(file: &v1::ProofFile) -> bool {
     // Whoever knows a health code can follow its holder's status.
@@ -64,7 +76,8 @@ fn has_restricted_content(file: &v1::ProofFile) -> bool {
         (is_restricted_write && !version.value.is_empty())
             || (version.entry.iter()).any(|entry| is_restricted(&entry.envelope, &entry.body))
     };
-    let pages = file.kv.iter().flat_map(|proof| &proof.pages);
+    let past = file.past.iter().flat_map(|proof| &proof.versions);
+    let pages = file.kv.iter().chain(past).flat_map(|proof| &proof.pages);
     pages
         .flat_map(|page| &page.versions)
         .any(has_restricted_value)

@@ -9,11 +9,11 @@
 //!
 //! - Messages: [`read`] encodes them from JSON, [`write`](mod@write) shows them as JSON.
 //! - Results: each is one type, from which the JSON of every front end comes. They are in [`certificate`], [`entry`],
-//!   [`log`], [`map`], [`kv`], [`code`] and [`lottery`]. [`responses`] has those that HTTP adds to a response, and
-//!   `schema` describes all of them for the generators.
+//!   [`log`], [`map`], [`kv`], [`author_entries`], [`code`] and [`lottery`]. [`responses`] has those that HTTP adds
+//!   to a response, and `schema` describes all of them for the generators.
 //! - Proofs: [`proof`] verifies a proof file and shows what it proves. [`newer`] distinguishes a proof of a later release
 //!   from an invalid proof. [`saved`] finds the proof in responses that grpcurl or curl has saved, and [`acts`]
-//!   says which acts of an authority such a response contains.
+//!   says which acts of an authority a file contains.
 //! - Entries: [`mentions`] finds the authors that a body mentions.
 //! - Settings that the CLI and the client libraries share: [`lottery_rules`], [`gate_policy`].
 //! - Passes: [`pass`] creates them and shows a gate's verdict; [`scanned`] reads what scanners type.
@@ -23,6 +23,7 @@
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
 pub mod acts;
+pub mod author_entries;
 pub mod certificate;
 pub mod code;
 pub mod duration;

@@ -47,8 +47,8 @@ pub struct LoggedWrite {
     /// The write.
     #[serde(flatten)]
     pub write: WriteFacts,
-    /// Like the entry's `body_state`, for this value.
-    #[cfg_attr(test, schemars(extend("enum" = ["present", "withheld", "erased", "not-requested"])))]
+    /// Like the entry's `body_state`, for this value. A deletion has no value, and its state is "deleted".
+    #[cfg_attr(test, schemars(extend("enum" = ["present", "withheld", "erased", "deleted", "not-requested"])))]
     pub state: &'static str,
 }
 
@@ -204,7 +204,10 @@ impl Facts {
         let with_states = |writes: Vec<WriteFacts>| {
             let writes = writes.into_iter().zip(self.write_states);
             writes
-                .map(|(write, state)| LoggedWrite { write, state })
+                .map(|(write, state)| LoggedWrite {
+                    state: if write.is_deletion { "deleted" } else { state },
+                    write,
+                })
                 .collect()
         };
         LoggedEntry {

@@ -4,7 +4,7 @@ use cairn_ledger::apps::health_codes::code;
 use cairn_ledger::apps::{evidence, kv, lottery};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::governance::{members, upgrade};
-use cairn_ledger::runtime::{allowance, signers};
+use cairn_ledger::runtime::{allowance, author_log, signers};
 use cairn_ledger::verify::VerifiedValue;
 use cairn_ledger::verify::facts::{self, not_shown};
 use cairn_proto::schema::{Described as _, Schema};
@@ -130,6 +130,8 @@ fn schema_of(namespace: &str, key: &[u8]) -> Option<&'static Schema> {
         members::PREPARED_NAMESPACE => v1::PreparedMembers::schema(),
         upgrade::NAMESPACE => v1::RulesChange::schema(),
         allowance::NAMESPACE => v1::AuthorHour::schema(),
+        author_log::NAMESPACE if key.is_empty() => v1::AuthorLogStart::schema(),
+        author_log::NAMESPACE => v1::AuthorLogPage::schema(),
         evidence::NAMESPACE => v1::EvidenceState::schema(),
         kv::NAMESPACE => v1::KvState::schema(),
         code::ERASED_NAMESPACE => v1::ErasedState::schema(),

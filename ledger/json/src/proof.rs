@@ -6,6 +6,8 @@
 use std::sync::{Arc, Mutex, PoisonError};
 
 use bytes::Bytes;
+use cairn_ledger::apps::health_codes::code::ACTS_OF_NAMESPACE;
+use cairn_ledger::apps::kv::past::Question;
 use cairn_ledger::apps::lottery::check::Opening;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::Hash;
@@ -16,9 +18,10 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use crate::acts::Acts;
+use crate::author_entries::AuthorEntriesFacts;
 use crate::certificate::{CheckpointFacts, ConsistencyFacts};
 use crate::entry::EntryFacts;
-use crate::kv::NameFacts;
+use crate::kv::{NameFacts, PastFacts};
 use crate::lottery::ApplicantFacts;
 use crate::map::MapFacts;
 use crate::newer;
@@ -41,7 +44,7 @@ pub struct OnLedger<T> {
     /// The facts.
     #[serde(flatten)]
     pub facts: T,
-    /// The acts of an authority, if the file is a saved response that proves the authority's log.
+    /// The acts of an authority, if the file proves the authority's log.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(with = "Acts"))]
     pub acts: Option<Acts>,
@@ -77,6 +80,10 @@ pub enum Facts {
     Map(MapFacts),
     /// A name in a register.
     Name(NameFacts),
+    /// The past of a name.
+    Past(PastFacts),
+    /// All entries of an author.
+    AuthorEntries(AuthorEntriesFacts),
     /// A row of a lottery.
     Applicant(ApplicantFacts),
     /// A checkpoint alone.
@@ -150,7 +157,7 @@ pub fn verify(
 }
 
 /// Like [`verify()`], for a reader at `time`. A requested time gives the status that a health code has then, unless an
-/// entry has changed the status since the proof was created.
+/// entry has changed the status since the proof was created. For the past of a name, it gives the version that held then.
 pub fn verify_at(
     pinned: &Hash,
     file: &[u8],
@@ -160,7 +167,11 @@ pub fn verify_at(
     let Some(text) = saved::json_text(file) else {
         let file = verify::open_file(pinned, file).map_err(Unproven::File)?;
         let chain = chain_of(&file.genesis)?;
-        return Ok(facts_of(&chain, &file, opening, time)?.on_ledger(&chain));
+        let facts = facts_of(&chain, &file, opening, time)?;
+        return Ok(json!(OnLedger {
+            acts: acts_of(&chain, &file).map_err(Unproven::Proof)?,
+            ..OnLedger::new(&chain, facts)
+        }));
     };
     let saved = saved::read(text).map_err(Unproven::Saved)?;
     saved.check_complete().map_err(Unproven::Saved)?;
@@ -176,15 +187,32 @@ pub fn verify_at(
         None => facts_of(&chain, &saved.file, opening, time)?,
     };
     Ok(json!(OnLedger {
-        acts: Acts::of(&saved.file, saved.acts.as_ref()),
+        acts: acts_of(&chain, &saved.file).map_err(Unproven::Proof)?,
         unproven_fields: Some(unproven_fields(&chain, &saved).map_err(Unproven::Saved)?),
         ..OnLedger::new(&chain, facts)
     }))
 }
 
+/// Verifies the acts in a file. `None`: the file is not about an authority's log.
+pub fn acts_of(chain: &Chain, file: &v1::ProofFile) -> Result<Option<Acts>, VerifyError> {
+    match &file.map_receipt {
+        Some(receipt) if receipt.namespace == ACTS_OF_NAMESPACE || file.acts.is_some() => {
+            Acts::verify(&verify::map_receipt(chain, receipt)?, file.acts.as_ref())
+        }
+        _ => Ok(None),
+    }
+}
+
 /// Compares the fields of saved responses with their proof, which the caller has verified. Returns the names of the
 /// fields that the proof does not cover.
 pub fn unproven_fields(chain: &Chain, saved: &Saved) -> Result<Vec<String>, SavedError> {
+    if let Some(proof) = &saved.file.past {
+        return saved.check_facts(|_| {
+            let past = verify::past(chain, proof);
+            let facts = past.map(|past| PastFacts::of(&past, saved.stated_question()));
+            facts.map_or(Value::Null, |facts| Facts::Past(facts).on_ledger(chain))
+        });
+    }
     let facts_at = |now_ms| {
         facts_of(
             chain,
@@ -231,6 +259,16 @@ fn facts_of(
         Facts::Name(NameFacts::of(
             &verify::kv(chain, proof).map_err(Unproven::Proof)?,
         ))
+    } else if let Some(proof) = &file.past {
+        let past = verify::past(chain, proof).map_err(Unproven::Proof)?;
+        let question = match time {
+            ReadingTime::Requested(at_ms) => Some(Question::Time(at_ms)),
+            ReadingTime::Clock(_) => None,
+        };
+        Facts::Past(PastFacts::of(&past, question))
+    } else if let Some(proof) = &file.author_entries {
+        let list = verify::author_entries(chain, proof).map_err(Unproven::Proof)?;
+        Facts::AuthorEntries(AuthorEntriesFacts::of(&list))
     } else if let Some(receipt) = &file.consistency {
         let extension = verify::consistency_receipt(chain, receipt).map_err(Unproven::Proof)?;
         Facts::Consistency(ConsistencyFacts::of(Some(&extension)))

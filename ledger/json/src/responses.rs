@@ -11,7 +11,7 @@ use serde::Serialize;
 
 use crate::certificate::{CertificateFacts, ConsistencyFacts, NotShown};
 use crate::code::CodeFacts;
-use crate::kv::{NameFacts, RegisterFacts};
+use crate::kv::{NameFacts, PastFacts, RegisterFacts};
 use crate::lottery::{ApplicantFacts, LotteryFacts};
 use crate::map::{self, MapFacts, StoredValue};
 
@@ -38,6 +38,7 @@ macro_rules! with_facts {
 with_facts! {
     GetValueResponse: NameAtNode,
     ListVersionsResponse: NameAtNode,
+    GetPastValueResponse: PastFacts,
     GetMapProofResponse: MapFacts,
     GetStatusResponse: StatusFacts,
     BatchGetStatusResponse: BatchStatusFacts,

@@ -6,9 +6,10 @@ use std::path::Path;
 use schemars::generate::SchemaSettings;
 use serde_json::{Map, Value, json};
 
+use crate::author_entries::AuthorEntriesFacts;
 use crate::certificate::{CheckpointFacts, ConsistencyFacts};
 use crate::entry::{EntryFacts, Status};
-use crate::kv::{Change, ListedValue, ListingSummary, NameFacts, Written};
+use crate::kv::{Change, ListedValue, ListingSummary, NameFacts, PastFacts, ValuesFacts, Written};
 use crate::log::LoggedEntry;
 use crate::lottery::ApplicantFacts;
 use crate::map::MapFacts;
@@ -29,12 +30,15 @@ fn results() -> Value {
     generator.subschema_for::<OnLedger<EntryFacts>>();
     generator.subschema_for::<OnLedger<MapFacts>>();
     generator.subschema_for::<OnLedger<NameFacts>>();
+    generator.subschema_for::<OnLedger<PastFacts>>();
+    generator.subschema_for::<OnLedger<AuthorEntriesFacts>>();
     generator.subschema_for::<OnLedger<ApplicantFacts>>();
     generator.subschema_for::<OnLedger<CheckpointFacts>>();
     generator.subschema_for::<OnLedger<ConsistencyFacts>>();
     generator.subschema_for::<Status>();
     generator.subschema_for::<LoggedEntry>();
     generator.subschema_for::<Written>();
+    generator.subschema_for::<ValuesFacts>();
     generator.subschema_for::<ListingSummary>();
     generator.subschema_for::<ListedValue>();
     generator.subschema_for::<Change>();

@@ -7,6 +7,8 @@
 //!
 //! This file verifies receipts and other proofs. The modules verify everything else that others present:
 //!
+//! - `kv`, `past`: the latest versions of a name, and the versions that held in the past.
+//! - `author_entries`, `acts`: all entries of an author, and all acts of an authority, in a period.
 //! - `blocks`: consecutive blocks, for complete lists of entries.
 //! - `consistency`: whether a checkpoint extends one that was saved earlier.
 //! - `map_keys`: which keys the map can have.
@@ -18,6 +20,8 @@
 //! - `foreign`: a complete state, such as a snapshot from another node.
 //! - `health_codes`: passes, verified offline by gates.
 
+mod acts;
+mod author_entries;
 pub mod blocks;
 pub mod consistency;
 pub mod equivocation;
@@ -26,19 +30,24 @@ pub mod foreign;
 pub mod health_codes;
 mod kv;
 pub mod map_keys;
+mod past;
 pub mod pinned;
 pub mod public_rules;
 pub mod rollback;
 mod steps;
 
-pub use kv::{Approver, Content, VerifiedName, Version, kv};
+pub use acts::{VerifiedActs, acts};
+pub use author_entries::{AuthorEntry, VerifiedAuthorEntries, author_entries};
+pub use kv::{Approver, Content, DeletionReason, VerifiedName, Version, kv};
 pub use kv::{latest_values, own_kv};
+pub use past::{Answer, Candidates, Period, VerifiedPast, past};
 pub use steps::{Step, steps};
 
 use bytes::Bytes;
 use cairn_proto::v1::{self, SignaturePurpose};
 use prost::Message as _;
 
+use crate::apps::health_codes::code::acts::WindowError;
 use crate::apps::health_codes::code::{self, history};
 use crate::apps::lottery::check::{self, CheckError, Checked, Opening};
 use crate::apps::lottery::recompute;
@@ -80,6 +89,9 @@ pub enum VerifyError {
     /// The applicant's standing.
     #[error("the applicant's proof: {0}")]
     Applicant(#[from] CheckError),
+    /// The acts are not consecutive acts of the authority.
+    #[error(transparent)]
+    Acts(#[from] WindowError),
     /// No ledger has this key, so its absence says nothing.
     #[error(transparent)]
     MapKey(#[from] map_keys::KeyError),
@@ -336,7 +348,7 @@ pub enum ProofFileError {
     /// The pinned genesis is none.
     #[error(transparent)]
     Genesis(#[from] GenesisError),
-    /// None, or more than one; or a body or earlier states without their receipt.
+    /// None, or more than one; or a body, earlier states or acts without their receipt.
     #[error("a proof file holds exactly one proof, and a body only beside a receipt")]
     NotOneProof,
 }
@@ -378,6 +390,30 @@ pub fn kv_file(chain: &Chain, proof: v1::KvProof) -> v1::ProofFile {
     v1::ProofFile {
         kv: Some(proof),
         ..file_of(chain)
+    }
+}
+
+/// The proof file of a name's past.
+pub fn past_file(chain: &Chain, proof: v1::PastProof) -> v1::ProofFile {
+    v1::ProofFile {
+        past: Some(proof),
+        ..file_of(chain)
+    }
+}
+
+/// The proof file of an author's entries.
+pub fn author_entries_file(chain: &Chain, proof: v1::AuthorEntriesProof) -> v1::ProofFile {
+    v1::ProofFile {
+        author_entries: Some(proof),
+        ..file_of(chain)
+    }
+}
+
+/// The proof file of an authority's acts. `log` proves the authority's log.
+pub fn acts_file(chain: &Chain, log: v1::MapReceipt, acts: v1::ActRange) -> v1::ProofFile {
+    v1::ProofFile {
+        acts: Some(acts),
+        ..map_file(chain, log)
     }
 }
 
@@ -433,10 +469,12 @@ pub fn decode_file(bytes: &[u8]) -> Result<v1::ProofFile, ProofFileError> {
         file.applicant.is_some(),
         file.kv.is_some(),
         file.consistency.is_some(),
+        file.past.is_some(),
+        file.author_entries.is_some(),
     ];
     let one = proofs.iter().filter(|there| **there).count() == 1;
     let has_stray_part = (file.receipt.is_none() && !file.body.is_empty())
-        || (file.map_receipt.is_none() && !file.earlier_states.is_empty());
+        || (file.map_receipt.is_none() && (!file.earlier_states.is_empty() || file.acts.is_some()));
     if !one || has_stray_part {
         return Err(ProofFileError::NotOneProof);
     }

@@ -1,17 +1,19 @@
 //! The values under names, with proofs. `bodies` says whether the caller may read restricted values.
 
 use bytes::Bytes;
+use cairn_ledger::apps::kv::past::{self, Certificates, Question};
 use cairn_ledger::apps::kv::prove::{PAGE_VERSIONS, Source, next_version};
 use cairn_ledger::apps::kv::{check_name, latest_key, name_hash};
 use cairn_ledger::data::records::Bodies;
 use cairn_ledger::data::state::StateError;
+use cairn_ledger::governance::epochs::Epochs;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use tonic::{Code, Status};
 
-use crate::errors::{Failure, ReadError, not_reached, reason};
+use crate::errors::{Failure, ReadError, invalid, not_reached, reason};
 use crate::request::{check_length, hash};
-use crate::view::CertifiedView;
+use crate::view::{CertifiedView, History};
 
 /// Names in one batch: a thousand proofs are about 1 MB.
 pub const MAX_NAMES: usize = 1_000;
@@ -74,6 +76,35 @@ pub fn list_versions(
     })
 }
 
+/// The versions of a name that held at a past time, or a version by its number.
+pub fn get_past_value(
+    view: &dyn CertifiedView,
+    epochs: &Epochs,
+    history: &dyn History,
+    request: &v1::GetPastValueRequest,
+    bodies: Bodies,
+) -> Result<v1::GetPastValueResponse, ReadError> {
+    checked_name(&request.author, &request.name)?;
+    let question = Question::of(request)
+        .ok_or_else(|| invalid("at_ms", "set either at_ms or version, and not both"))?;
+    let certificates = Certificates {
+        epochs,
+        of_block: &|height| history.checkpoint_at(height),
+        first_covering: &|height| history.first_checkpoint_of(height),
+    };
+    let proof = with_source(view, bodies, |source| {
+        let author = request.author.clone();
+        past::prove(
+            source,
+            &certificates,
+            author,
+            request.name.clone(),
+            question,
+        )
+    })?;
+    Ok(v1::GetPastValueResponse { proof: Some(proof) })
+}
+
 /// The states of the latest versions of several names, without their values.
 pub fn batch_get_versions(
     view: &dyn CertifiedView,
@@ -104,10 +135,10 @@ fn prove_latest(view: &dyn CertifiedView, names: &[Hash]) -> Result<Vec<v1::MapP
     view.prove_keys(&Vec::from_iter(names.iter().map(latest_key)))
 }
 
-fn with_source<T>(
+fn with_source<T, E: ToString>(
     view: &dyn CertifiedView,
     bodies: Bodies,
-    read: impl FnOnce(Source<'_>) -> Result<T, StateError>,
+    read: impl FnOnce(Source<'_>) -> Result<T, E>,
 ) -> Result<T, ReadError> {
     let source = Source {
         state: view.state(),
@@ -116,5 +147,5 @@ fn with_source<T>(
         epoch_changes: view.epoch_changes(view.header().epoch)?,
         bodies,
     };
-    Ok(read(source)?)
+    read(source).map_err(ReadError::unreadable)
 }

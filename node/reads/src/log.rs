@@ -11,6 +11,7 @@ use cairn_proto::v1;
 use prost::Message as _;
 use tonic::Status;
 
+pub use crate::author_entries::list_author_entries;
 use crate::errors::{ReadError, invalid, not_found, reason};
 use crate::request::{ByteBudget, MAX_LIST_BYTES, Page, check_length, hash, page_size};
 use crate::view::{CertifiedView, History};

@@ -26,6 +26,7 @@
 //!   `recovery_review` shows a disaster recovery. `steps` lists what people must do before and
 //!   after a membership change. `outcome` reports the result of a signature, and `disclosure`
 //!   reports what becomes public.
+//! - The past of a name: `past` formats periods and answers.
 //! - Failures: `exit` has the exit codes and the advice for each cause. `bad_lines` prints the
 //!   bad lines of a list.
 
@@ -48,6 +49,7 @@ mod outcome;
 mod output;
 mod overwrite;
 mod passphrase;
+mod past;
 mod period;
 mod profile;
 mod progress;

@@ -47,7 +47,10 @@ fn written(command: &[&str], flag: &str) -> Option<&'static [ResultKind]> {
         (_, "svg") => &[SVG],
         (_, "paper") | ([_, "report"], "out") => &[HTML],
         (
-            ["proof", ..] | ["kv", "get" | "history"] | ["audit", "code"] | ["code", "status"],
+            ["proof", ..]
+            | ["kv", "get" | "history"]
+            | ["audit", "code" | "authority"]
+            | ["code", "status"],
             "out",
         )
         | (["evidence", "record"], "receipt") => &[ResultKind::PROOF],

@@ -2,18 +2,21 @@
 
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
+use cairn_client::proofs::check_size_of_list;
 use cairn_client::remedy::Remedy;
 use cairn_client::session::{Session, code_client, rejected};
 use cairn_client::text::{ledger_time, timestamp};
 use cairn_client::{age, system};
 use cairn_ledger::apps::health_codes::code::ACTS_OF_NAMESPACE;
 use cairn_ledger::apps::health_codes::code::acts::{self, WindowError};
+use cairn_ledger::chain::Chain;
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::runtime::signers;
 use cairn_ledger::verify;
 use cairn_proto::v1;
+use prost::Message as _;
 
 /// An authority and a period, in milliseconds since 1970.
 #[derive(Debug, Clone, Copy)]
@@ -40,41 +43,69 @@ pub struct Acts {
     pub as_of_ms: u64,
 }
 
+/// The acts of a period, with their proof.
+#[derive(Debug)]
+pub struct Proven {
+    /// The acts.
+    pub acts: Acts,
+    /// The checkpoint that proves the end of the list.
+    pub checkpoint: CertifiedCheckpoint,
+    /// The proof of the authority's log under that checkpoint.
+    log: v1::MapReceipt,
+    /// The acts, with the one before and the one after the period.
+    range: v1::ActRange,
+}
+
+impl Proven {
+    /// The file that proves the list offline.
+    pub fn file(&self, chain: &Chain) -> Result<v1::ProofFile, Failure> {
+        let log = verify::map_receipt(chain, &self.log).map_err(rejected)?;
+        verify::acts(&log, &self.range).map_err(rejected)?;
+        let file = verify::acts_file(chain, self.log.clone(), self.range.clone());
+        check_size_of_list(file.encoded_len())?;
+        Ok(file)
+    }
+
+    /// Joins this part with the next one, which repeats its last acts.
+    ///
+    /// The hashes before a range do not depend on the size of the log, so the parts may have different checkpoints.
+    fn followed_by(mut self, mut next: Proven) -> Proven {
+        self.acts.acts.append(&mut next.acts.acts);
+        next.acts.acts = self.acts.acts;
+        if let Some(kept) = next.range.first_index.checked_sub(self.range.first_index) {
+            self.range
+                .acts
+                .truncate(usize::try_from(kept).unwrap_or(usize::MAX));
+            self.range.acts.append(&mut next.range.acts);
+            next.range = v1::ActRange {
+                after: next.range.after,
+                ..self.range
+            };
+        }
+        next
+    }
+}
+
 /// Fetches all acts of the period, up to the newest block. Fails if the period is empty, or the id is no
 /// authority's: an empty list would then be taken for the answer.
 pub async fn all(session: &Session, asked: &Query) -> Result<Acts, Failure> {
-    Ok(proven(session, asked).await?.0)
+    Ok(proven(session, asked).await?.acts)
 }
 
-/// Like [`all`], with the checkpoint that proves the end of the list.
-pub async fn proven(
-    session: &Session,
-    asked: &Query,
-) -> Result<(Acts, CertifiedCheckpoint), Failure> {
+/// Like [`all`], with the proof.
+pub async fn proven(session: &Session, asked: &Query) -> Result<Proven, Failure> {
     check_period(asked)?;
-    let mut found = Acts {
-        acts: Vec::new(),
-        to_ms: asked.from_ms,
-        height: 0,
-        as_of_ms: 0,
-    };
-    loop {
-        let from_ms = found.to_ms;
-        let (next, end) = session
-            .with_each_node(|| part(session, asked, from_ms))
-            .await?;
-        found.acts.extend(next.acts);
-        found = Acts {
-            acts: found.acts,
-            ..next
-        };
-        if let Some(checkpoint) = end {
-            if found.acts.is_empty() {
-                check_authority(session, &asked.authority).await?;
-            }
-            return Ok((found, checkpoint));
-        }
+    let part_from = |from_ms| session.with_each_node(move || part(session, asked, from_ms));
+    let (mut found, mut is_last) = part_from(asked.from_ms).await?;
+    while !is_last {
+        let next;
+        (next, is_last) = part_from(found.acts.to_ms).await?;
+        found = found.followed_by(next);
     }
+    if found.acts.acts.is_empty() {
+        check_authority(session, &asked.authority).await?;
+    }
+    Ok(found)
 }
 
 fn check_period(asked: &Query) -> Result<(), Failure> {
@@ -121,12 +152,8 @@ async fn check_authority(session: &Session, id: &Hash) -> Result<(), Failure> {
         .with_remedy(Remedy::ListEntries))
 }
 
-/// Fetches the part that begins at `from_ms`, with its checkpoint if it is the last.
-async fn part(
-    session: &Session,
-    asked: &Query,
-    from_ms: u64,
-) -> Result<(Acts, Option<CertifiedCheckpoint>), Failure> {
+/// Fetches the part that begins at `from_ms`, and says whether it is the last.
+async fn part(session: &Session, asked: &Query, from_ms: u64) -> Result<(Proven, bool), Failure> {
     let request = v1::ListOrdersRequest {
         authority: asked.authority.to_bytes(),
         from_ms,
@@ -187,5 +214,11 @@ async fn part(
         height,
         as_of_ms,
     };
-    Ok((acts, (to_ms >= end_ms).then_some(value.checkpoint)))
+    let proven = Proven {
+        acts,
+        checkpoint: value.checkpoint,
+        log: receipt,
+        range,
+    };
+    Ok((proven, to_ms >= end_ms))
 }

@@ -17,6 +17,8 @@ mod response;
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
+use cairn_ledger::apps::kv::past::Question;
+use cairn_ledger::engine::author_entries::next_before_page;
 use cairn_proto::v1;
 use prost::Message as _;
 use serde_json::{Map, Value};
@@ -31,8 +33,6 @@ pub struct Saved {
     /// The proof. It may lack the genesis and changes of members: see [`Saved::check_complete`]. The response of
     /// `GetCheckpoint` is a consistency receipt without a held checkpoint.
     pub file: v1::ProofFile,
-    /// The acts in the response of `ListOrders`, which are in the log that the proof is about.
-    pub acts: Option<v1::ActRange>,
     /// The facts that HTTP adds beside the proof.
     claims: Map<String, Value>,
     unproven: BTreeSet<String>,
@@ -68,7 +68,6 @@ pub fn read(text: &str) -> Result<Saved, SavedError> {
         saved
             .unproven
             .extend(object.unproven.into_iter().map(str::to_owned));
-        saved.acts = saved.acts.take().or(object.acts);
         if let Value::Object(facts) = object.fields {
             if matches!(response, Response::Proof(_)) {
                 saved.claims = facts;
@@ -86,6 +85,7 @@ pub fn read(text: &str) -> Result<Saved, SavedError> {
         agree("genesis", genesis == saved.file.genesis)?;
     }
     saved.append_pages(parts.later_pages)?;
+    saved.append_entries(parts.later_entries)?;
     saved.add_epoch_changes(&parts.changes)?;
     saved.compare_epoch_changes(&parts.changes)?;
     Ok(saved)
@@ -164,6 +164,8 @@ impl Saved {
         // The node's clock decides a code's status, and whether the proof is too old to show the state of a prize.
         let at_ms = self.claims.get("at_ms").and_then(Value::as_u64);
         unproven.extend(at_ms.map(|_| "at_ms".to_owned()));
+        let version = self.stated_question().and_then(Question::version);
+        unproven.extend(version.map(|_| "requested_version".to_owned()));
         let prize = self.claims.get("result").map(|result| &result["prize"]);
         let now_ms = if prize.is_some_and(|prize| prize == "unknown") {
             u64::MAX
@@ -172,6 +174,35 @@ impl Saved {
         };
         claims::compare("", &self.claims, &facts_at(now_ms), &mut unproven)?;
         Ok(unproven.into_iter().collect())
+    }
+
+    /// The question that the facts beside a past value answer.
+    pub(crate) fn stated_question(&self) -> Option<Question> {
+        let number = |key: &str| self.claims.get(key).and_then(Value::as_u64);
+        let time = number("at_ms").map(Question::Time);
+        time.or(number("requested_version").map(Question::Version))
+    }
+
+    /// Appends the later responses of `ListAuthorEntries`, and fails if the last ones are missing.
+    fn append_entries(
+        &mut self,
+        responses: Vec<v1::ListAuthorEntriesResponse>,
+    ) -> Result<(), SavedError> {
+        let Some(proof) = &mut self.file.author_entries else {
+            return agree("pages", responses.is_empty());
+        };
+        for response in responses {
+            let next = next_before_page(&response.pages, proof.from_ms);
+            agree("next_before_page", response.next_before_page == next)?;
+            proof.pages.extend(response.pages);
+        }
+        match next_before_page(&proof.pages, proof.from_ms) {
+            0 => Ok(()),
+            page => Err(SavedError::Incomplete(format!(
+                "the list lacks its oldest entries: repeat the call of ListAuthorEntries with \"before_page\": {page}, \
+                 and append the response to the file"
+            ))),
+        }
     }
 
     fn append_pages(&mut self, later_pages: Vec<v1::KvPage>) -> Result<(), SavedError> {
@@ -240,7 +271,13 @@ pub fn certificates(file: &v1::ProofFile) -> Vec<(Option<&v1::Checkpoint>, &[v1:
             .iter()
             .map(|proof| (proof.checkpoint.as_ref(), &proof.epoch_changes[..])),
     );
-    let pages = file.kv.iter().flat_map(|proof| &proof.pages);
+    all.extend(
+        file.author_entries
+            .iter()
+            .map(|proof| (proof.checkpoint.as_ref(), &proof.epoch_changes[..])),
+    );
+    let past = file.past.iter().flat_map(|proof| &proof.versions);
+    let pages = file.kv.iter().chain(past).flat_map(|proof| &proof.pages);
     all.extend(pages.map(|page| (page.checkpoint.as_ref(), &page.epoch_changes[..])));
     all
 }
@@ -269,7 +306,14 @@ fn certificates_mut(
             .iter_mut()
             .map(|proof| (&proof.checkpoint, &mut proof.epoch_changes)),
     );
-    let pages = file.kv.iter_mut().flat_map(|proof| &mut proof.pages);
+    all.extend(
+        file.author_entries
+            .iter_mut()
+            .map(|proof| (&proof.checkpoint, &mut proof.epoch_changes)),
+    );
+    let past = file.past.iter_mut().flat_map(|proof| &mut proof.versions);
+    let names = file.kv.iter_mut().chain(past);
+    let pages = names.flat_map(|proof| &mut proof.pages);
     all.extend(pages.map(|page| (&page.checkpoint, &mut page.epoch_changes)));
     all
 }
@@ -295,6 +339,7 @@ struct Parts {
     inclusions: Vec<v1::GetInclusionProofResponse>,
     checkpoints: Vec<v1::GetCheckpointResponse>,
     later_pages: Vec<v1::KvPage>,
+    later_entries: Vec<v1::ListAuthorEntriesResponse>,
     proofs: Vec<v1::ProofFile>,
 }
 
@@ -310,6 +355,7 @@ impl Parts {
             Response::Inclusion(response) => self.inclusions.push(response),
             Response::Checkpoint(response) => self.checkpoints.push(response),
             Response::LaterPage(page) => self.later_pages.push(page),
+            Response::LaterEntries(response) => self.later_entries.push(*response),
             Response::Proof(file) => self.proofs.push(*file),
         }
     }
@@ -351,6 +397,10 @@ impl Parts {
         } else if !self.later_pages.is_empty() {
             return Err(incomplete(
                 "a later page alone has no proof: append the response of ListVersions without from_version",
+            ));
+        } else if !self.later_entries.is_empty() {
+            return Err(incomplete(
+                "later pages alone have no proof: append the response of ListAuthorEntries without before_page",
             ));
         } else {
             return Err(incomplete(&format!(

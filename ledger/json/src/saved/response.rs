@@ -4,6 +4,7 @@ use bytes::Bytes;
 use cairn_ledger::apps::health_codes::code::{self, acts};
 use cairn_ledger::apps::{kv, lottery};
 use cairn_ledger::encoding::canonical;
+use cairn_ledger::engine::author_entries;
 use cairn_ledger::verify;
 use cairn_proto::schema::{Described, Schema};
 use cairn_proto::v1;
@@ -16,18 +17,19 @@ use crate::read;
 
 /// What to do about a file without a proof.
 pub(super) const CALLS_WITH_PROOFS: &str = "call GetReceipt for an entry, GetValue or ListVersions for a name, \
-    GetStatus for a health code, GetLottery or GetApplicantProof for a lottery, GetMapProof for another value, or \
-    GetConsistencyReceipt for an earlier checkpoint";
+    GetPastValue for a name's past, ListAuthorEntries for an author's entries, GetStatus for a health code, GetLottery \
+    or GetApplicantProof for a lottery, GetMapProof for another value, or GetConsistencyReceipt for an earlier checkpoint";
 /// The fields that hold a proof. Over HTTP, they hold the text of a proof file.
 const PROOF_FIELDS: [&str; 3] = ["receipt", "proof", "log"];
 /// For responses without a complete proof: a field that tells them apart, and the call that proves their content.
-const MISSING_CALLS: [(&str, &str); 17] = [
+const MISSING_CALLS: [(&str, &str); 19] = [
     ("/status", "GetReceipt for the entry"),
     ("/entries", "GetReceipt for each entry"),
     ("/leaf_indexes", "GetReceipt for each entry"),
     ("/block", "GetReceipt for each entry"),
     ("/proofs/0/parent_hash", "GetReceipt for each entry"),
     ("/name_hashes", "GetValue for each name"),
+    ("/names", "GetValue for each name"),
     ("/bodies", "GetValue for each name"),
     ("/page", "GetValue for each name"),
     ("/codes", "GetStatus for each health code"),
@@ -36,6 +38,10 @@ const MISSING_CALLS: [(&str, &str); 17] = [
         "GetStatus for each health code, or GetValue for each name",
     ),
     ("/lotteries", "GetLottery for each lottery"),
+    (
+        "/record",
+        "GetLotteryRecord for each part, and repeat the draw from those responses with the Python verifier",
+    ),
     ("/serials", "GetApplicantProof for each row"),
     (
         "/proof",
@@ -60,6 +66,8 @@ pub(super) enum Response {
     Checkpoint(v1::GetCheckpointResponse),
     /// A page of `ListVersions` after the first.
     LaterPage(v1::KvPage),
+    /// A response of `ListAuthorEntries` after the first.
+    LaterEntries(Box<v1::ListAuthorEntriesResponse>),
     /// A proof, which may lack the genesis and changes of members.
     Proof(Box<v1::ProofFile>),
 }
@@ -70,8 +78,6 @@ pub(super) struct Object {
     pub(super) fields: Value,
     /// The names of decoded fields that the proof does not cover.
     pub(super) unproven: Vec<&'static str>,
-    /// The acts in the response of `ListOrders`, which are in the proven log.
-    pub(super) acts: Option<v1::ActRange>,
     /// Whether it has the JSON of the HTTP interface, and not that of grpcurl.
     is_http: bool,
 }
@@ -86,6 +92,7 @@ impl Object {
             "/entry/entry/envelope",
             "/epoch_changes/0/checkpoint/header",
             "/page/checkpoint/header",
+            "/pages/0/entries/0/envelope",
         ];
         let is_decoded = |pointer: &&str| fields.pointer(pointer).is_some_and(Value::is_object);
         let is_http = decoded.iter().any(is_decoded)
@@ -93,7 +100,6 @@ impl Object {
         Object {
             fields,
             unproven: Vec::new(),
-            acts: None,
             is_http,
         }
     }
@@ -131,6 +137,11 @@ impl Object {
                 response.next_from_version == kv::prove::next_version(&page),
             )?;
             return Ok(Response::LaterPage(page));
+        }
+        if self.has("/pages/0/page") {
+            let response: v1::ListAuthorEntriesResponse = self.message()?;
+            agree("proof", response.proof.is_none())?;
+            return Ok(Response::LaterEntries(response.into()));
         }
         if self.has("/checkpoint") && self.has_only(&["checkpoint", "consistency"]) {
             return Ok(Response::Checkpoint(self.message()?));
@@ -183,6 +194,17 @@ impl Object {
             file.applicant = file
                 .applicant
                 .or(self.message::<v1::GetApplicantProofResponse>()?.proof);
+        } else if file.past.is_some() || self.has("/proof/versions") {
+            file.past = file
+                .past
+                .or(self.message::<v1::GetPastValueResponse>()?.proof);
+        } else if file.author_entries.is_some() || self.has("/proof/newest") {
+            let response: v1::ListAuthorEntriesResponse = self.message()?;
+            let proof = file.author_entries.or(response.proof).unwrap_or_default();
+            agree("pages", response.pages.is_empty())?;
+            let next = author_entries::next_before_page(&proof.pages, proof.from_ms);
+            agree("next_before_page", response.next_before_page == next)?;
+            file.author_entries = Some(proof);
         } else if file.kv.is_some() || self.has("/proof/pages") {
             // The response of GetValue has only the first field of this one.
             let has_next_version = self.has("/next_from_version");
@@ -219,11 +241,10 @@ impl Object {
             let log = canonical::decode(&value_of(&receipt)).ok();
             let has_acts = !value_of(&receipt).is_empty();
             let log = log.filter(|_| has_acts).unwrap_or_else(acts::nothing);
-            self.acts = response.range;
-            let is_in_log = self
-                .acts
-                .as_ref()
-                .is_none_or(|range| acts::verify_range(&log, range).is_ok());
+            // An absent range is an empty one, which is valid only in an empty log.
+            let range = response.range.unwrap_or_default();
+            let is_in_log = acts::verify_range(&log, &range).is_ok();
+            file.acts = Some(range);
             agree(
                 "range",
                 receipt.namespace == code::ACTS_OF_NAMESPACE && is_in_log,

@@ -1,7 +1,9 @@
 //! The records that blocks write into the state, and functions to read them: tip, blocks, entries and outcomes.
 //! `prove` creates the inclusion proofs of entries, `scan` reads many entries, `values` has the records of
 //! transactions, `erased` tracks which bodies and values are erased, and `served_values` reads the others.
+//! `certificate` reads the certificate that a block carries.
 
+pub(crate) mod certificate;
 pub mod erased;
 mod prove;
 mod scan;

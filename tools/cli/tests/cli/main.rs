@@ -37,6 +37,7 @@ mod office;
 mod online;
 mod overlapping;
 mod passes;
+mod past;
 mod profiles;
 mod proofs;
 mod public_list;

@@ -1,5 +1,7 @@
 //! `cairn audit authority`: lists all acts of an authority in a period.
 
+use std::path::PathBuf;
+
 use cairn_audit::code::orders::{self, Ordered};
 use cairn_client::json::words;
 use cairn_client::text::many;
@@ -10,6 +12,7 @@ use serde::Serialize;
 
 use super::period::Period;
 use crate::certificate::Certificate;
+use crate::commands::proof;
 use crate::commands::status_label::label;
 use crate::exit::Failure;
 use crate::global::{Format, Global};
@@ -25,6 +28,9 @@ pub struct Authority {
     /// instead of one line per act
     #[arg(long)]
     as_object: bool,
+    /// Write the acts with their proof to this file, which you can verify offline with cairn proof verify
+    #[arg(long, value_name = "FILE")]
+    out: Option<PathBuf>,
 }
 
 /// One act, as it is printed; with -o json, one per line.
@@ -186,7 +192,12 @@ impl Authority {
     pub async fn run(self, global: &Global) -> Result<(), Failure> {
         let session = self.period.connect(global).await?;
         let listed = self.period.list(&session).await?;
-        let (asked, all) = (&listed.asked, &listed.acts);
+        if let Some(out) = &self.out {
+            proof::write(out, listed.proven.file(&session.chain)?)?;
+            output::note(format_args!("{} proves this list offline", out.display()));
+        }
+        let asked = &listed.asked;
+        let all = &listed.proven.acts;
         let orders = orders::of_acts(&session, &all.acts).await?;
         let acts = all.acts.iter();
         let acts = acts.map(|act| view(act, orders.get(&act.order_id)));
@@ -197,7 +208,7 @@ impl Authority {
                 to_ms: all.to_ms,
                 ends_early: listed.ends_early(),
                 acts: acts.collect(),
-                certificate: Certificate::of(&listed.checkpoint),
+                certificate: Certificate::of(&listed.proven.checkpoint),
             };
             output::print(global, &whole, |_| Vec::new());
         } else {

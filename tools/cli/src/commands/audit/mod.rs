@@ -63,6 +63,7 @@ To list the entries of other authors, or rejected entries, use cairn entry list.
 
 Examples:
   cairn audit authority \"Epidemic Control Office\" --from 2026-06-01 --through 2026-06-30
+  cairn audit authority \"Epidemic Control Office\" --since 2026-06-01 --out acts.proof
   cairn audit authority \"Epidemic Control Office\" -o json > orders.jsonl")]
     Authority(authority::Authority),
     /// Show every change of a health code, with a proof that the list is complete

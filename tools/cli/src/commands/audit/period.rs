@@ -1,10 +1,9 @@
 //! The flags that name an authority and a period.
 
-use cairn_audit::code::acts::{self, Acts, Query};
+use cairn_audit::code::acts::{self, Proven, Query};
 use cairn_client::author_search::AuthorKey;
 use cairn_client::json::duration::{Moment, parse_moment};
 use cairn_client::session::{self, Session};
-use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_proto::v1::Role;
 use clap::Args;
 
@@ -30,10 +29,8 @@ pub struct Period {
 pub struct Listed {
     /// The authority and the period that were asked for.
     pub asked: Query,
-    /// The acts.
-    pub acts: Acts,
-    /// The checkpoint that proves that there are no more.
-    pub checkpoint: CertifiedCheckpoint,
+    /// The acts, and the proof that there are no more.
+    pub proven: Proven,
 }
 
 impl Listed {
@@ -41,8 +38,8 @@ impl Listed {
     pub fn ends_early(&self) -> bool {
         self.asked
             .to_ms
-            .is_some_and(|to_ms| to_ms > self.acts.to_ms)
-            || self.asked.from_ms >= self.acts.to_ms
+            .is_some_and(|to_ms| to_ms > self.proven.acts.to_ms)
+            || self.asked.from_ms >= self.proven.acts.to_ms
     }
 }
 
@@ -61,12 +58,8 @@ impl Period {
             to_ms: self.end.to_ms(),
         };
         let listed = acts::proven(session, &asked).await;
-        let (acts, checkpoint) = listed.map_err(|failure| self.end.advise(failure))?;
-        Ok(Listed {
-            asked,
-            acts,
-            checkpoint,
-        })
+        let proven = listed.map_err(|failure| self.end.advise(failure))?;
+        Ok(Listed { asked, proven })
     }
 
     /// Says which part of the period the answer leaves out.
@@ -76,8 +69,8 @@ impl Period {
             output::note(format_args!(
                 "note: the list stops at the latest block, of {}, before the end of the period; \
                  that block was still the latest at {}",
-                ledger_time(listed.acts.as_of_ms),
-                timestamp(listed.checkpoint.latest_as_of_ms())
+                ledger_time(listed.proven.acts.as_of_ms),
+                timestamp(listed.proven.checkpoint.latest_as_of_ms())
             ));
         }
     }

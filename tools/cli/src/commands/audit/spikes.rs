@@ -63,7 +63,7 @@ impl Spikes {
     pub async fn run(self, global: &Global) -> Result<(), Failure> {
         let session = self.period.connect(global).await?;
         let listed = self.period.list(&session).await?;
-        let (acts, from_ms) = (&listed.acts, listed.asked.from_ms);
+        let (acts, from_ms) = (&listed.proven.acts, listed.asked.from_ms);
         let unusual = Unusual {
             times: self.times,
             least: self.least,

@@ -2,12 +2,19 @@
 
 use std::path::{Path, PathBuf};
 
-use cairn_client::kv::{self, Proven, ReadOptions, VerifiedName, Version};
+use cairn_client::cause_key::VALUE_DELETED;
+use cairn_client::json::duration::{Moment, parse_moment};
+use cairn_client::kv::{self, Proven, ProvenPast, Question, ReadOptions, VerifiedName, Version};
 use cairn_client::result_kind::expect_replaceable;
 use cairn_client::session::{self, Session};
 use cairn_client::system;
 use cairn_ledger::entry::Signer;
+use cairn_ledger::hash::Hash;
+use cairn_ledger::verify::VerifiedPast;
+use cairn_ledger::verify::facts::AUTHOR_REVOKED;
+use cairn_proto::v1;
 use clap::Args;
+use serde_json::Value;
 
 use super::whose::{Whose, never_absent};
 use crate::certificate::Certificate;
@@ -15,8 +22,8 @@ use crate::commands::proof;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, ledger_time, line};
-use crate::result_file;
-use crate::versions::{absence, approver, author, revocation, row, value};
+use crate::versions::{absence, approver, author, deletion, revocation, row, value};
+use crate::{past, result_file};
 
 /// A name of an author.
 #[derive(Debug, Args)]
@@ -35,8 +42,18 @@ pub struct Name {
 pub struct Get {
     #[command(flatten)]
     name: Name,
+    #[arg(long, value_name = "TIME", value_parser = parse_moment)]
+    #[arg(help = format!(
+        "Prove the value that held at this time. {}. If the name was changed within seconds of the time, the \
+         command shows the candidates, and fails with VALUE_UNCERTAIN",
+        past::TIME
+    ))]
+    at: Option<Moment>,
+    /// Prove the version with this number, and the period in which it held
+    #[arg(long, value_name = "N", conflicts_with = "at")]
+    version: Option<u64>,
     /// Write the value to this file, byte for byte. Pass - to print only the value. Fails if the value is
-    /// withheld or erased
+    /// withheld, erased, deleted or uncertain
     #[arg(long, value_name = "FILE")]
     value_out: Option<PathBuf>,
 }
@@ -44,27 +61,31 @@ pub struct Get {
 /// What a command prints.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Shown {
-    Latest,
+    Value,
     History,
     /// Only warnings, because the value itself follows.
     Warnings,
 }
 
 impl Get {
-    /// Prints the latest version.
+    /// Prints the latest version, or a past one.
     pub async fn run(self, global: &Global) -> Result<(), Failure> {
         let is_printed = self.value_out.as_deref() == Some(Path::new("-"));
         let shown = if is_printed {
             Shown::Warnings
         } else {
-            Shown::Latest
+            Shown::Value
         };
-        let name = self.name.show(global, shown).await?;
-        let (Some(path), Some(latest)) = (&self.value_out, name.latest()) else {
+        let time = self.at.map(past::time_ms).map(Question::Time);
+        let version = match time.or(self.version.map(Question::Version)) {
+            Some(question) => self.name.show_past(global, question, shown).await?,
+            None => self.name.show(global, shown).await?,
+        };
+        let Some(path) = &self.value_out else {
             return Ok(());
         };
-        let bytes = latest.content.value().ok_or_else(|| {
-            let (file, why) = (path.display(), value(&latest.content));
+        let bytes = version.content.value().ok_or_else(|| {
+            let (file, why) = (path.display(), value(&version.content));
             Failure::failed(format!(
                 "{file} was not written, because the value is {why}"
             ))
@@ -74,7 +95,7 @@ impl Get {
             return Ok(());
         }
         self.expect_earlier_version(global, path, bytes).await?;
-        result_file::write(path, bytes, !latest.is_public)
+        result_file::write(path, bytes, !version.is_public)
     }
 
     /// Fails if the file has content that this name never had. A value can be any bytes, so only the ledger can tell.
@@ -82,9 +103,9 @@ impl Get {
         &self,
         global: &Global,
         path: &Path,
-        latest: &[u8],
+        new: &[u8],
     ) -> Result<(), Failure> {
-        let Some(old) = result_file::replaced_content(path)?.filter(|old| old != latest) else {
+        let Some(old) = result_file::replaced_content(path)?.filter(|old| old != new) else {
             return Ok(());
         };
         let (_, history) = self.name.prove(global, true).await?;
@@ -106,18 +127,15 @@ impl Name {
         self.show(global, Shown::History).await.map(drop)
     }
 
-    /// Fails after it has printed the proven absence.
-    async fn show(&self, global: &Global, shown: Shown) -> Result<VerifiedName, Failure> {
+    /// Returns the latest version. Fails after it has printed a proven absence or deletion.
+    async fn show(&self, global: &Global, shown: Shown) -> Result<Version, Failure> {
         let proved = self.prove(global, shown == Shown::History).await;
         let (session, proven) = proved.map_err(never_absent)?;
         let (mut facts, name) = (proven.facts(&session), proven.name);
         let as_of_ms = name.checkpoint.latest_as_of_ms();
         let age = system::now_ms().saturating_sub(as_of_ms) as f64 / 1000.0;
         facts["age_seconds"] = age.into();
-        if let Some(out) = &self.out {
-            proof::write(out, proven.file)?;
-            facts["file"] = out.display().to_string().into();
-        }
+        self.write_proof(proven.file, &mut facts)?;
         if shown == Shown::Warnings {
             revocation(&name)
                 .inspect(|(_, warning)| output::note(format_args!("warning: {warning}")));
@@ -125,14 +143,64 @@ impl Name {
             output::print(global, &facts, |_| self.table(&name, shown, age));
         }
         match name.latest() {
-            Some(_) => Ok(name),
+            Some(latest) if latest.content.is_deleted() => Err(deleted(&name, latest)),
+            Some(latest) => Ok(latest.clone()),
             None => Err(Failure::not_found(absence(&name))),
         }
     }
 
+    /// Returns the version that answers the question. Fails after it has printed the proof, unless the name certainly
+    /// had a value.
+    async fn show_past(
+        &self,
+        global: &Global,
+        question: Question,
+        shown: Shown,
+    ) -> Result<Version, Failure> {
+        let proved = self.prove_past(global, question).await;
+        let (session, proven) = proved.map_err(never_absent)?;
+        let mut facts = proven.facts(&session);
+        self.write_proof(proven.file, &mut facts)?;
+        if shown != Shown::Warnings {
+            output::print(global, &facts, |_| self.past_table(&proven.past, question));
+        } else if proven.past.author_revoked {
+            output::note(format_args!("warning: {AUTHOR_REVOKED}"));
+        }
+        past::version_with_value(&proven.past, question).cloned()
+    }
+
+    fn write_proof(&self, file: v1::ProofFile, facts: &mut Value) -> Result<(), Failure> {
+        if let Some(out) = &self.out {
+            proof::write(out, file)?;
+            facts["file"] = out.display().to_string().into();
+        }
+        Ok(())
+    }
+
+    fn past_table(&self, proven: &VerifiedPast, question: Question) -> Vec<(String, String)> {
+        let mut lines = Vec::from_iter(
+            proven
+                .author_revoked
+                .then(|| line("warning", AUTHOR_REVOKED)),
+        );
+        lines.extend([
+            line("name", &proven.name),
+            line("author", past::author(proven)),
+        ]);
+        lines.extend(proven.approver.as_ref().map(approver));
+        lines.extend(past::answer(proven, question));
+        lines.push(line("periods", past::periods(proven).join("\n")));
+        lines.extend(Certificate::of(&proven.checkpoint).summary());
+        lines.extend(self.out.as_ref().map(|out| line("proof", out.display())));
+        lines
+    }
+
     fn table(&self, name: &VerifiedName, shown: Shown, age: f64) -> Vec<(String, String)> {
         // Whatever puts the value in doubt comes before it.
-        let mut lines = Vec::from_iter(revocation(name));
+        let tombstone = name.latest().filter(|latest| latest.content.is_deleted());
+        let mut lines =
+            Vec::from_iter(tombstone.map(|version| line("deleted", deletion(name, version))));
+        lines.extend(revocation(name));
         lines.extend([line("name", &name.name), line("author", author(name))]);
         lines.extend(name.approver.as_ref().map(approver));
         match name.latest() {
@@ -156,15 +224,47 @@ impl Name {
 
     async fn prove(&self, global: &Global, is_history: bool) -> Result<(Session, Proven), Failure> {
         let key = self.whose.own_key()?;
-        let session = session::connect(&global.settings()?).await?;
-        let mut options = ReadOptions::default();
+        let mut options = self.options(key.as_ref());
         options.with_history = is_history;
-        options.allow_revoked = self.whose.allow_revoked;
-        options.own_key = key.as_ref().map(|key| key as &dyn Signer);
-        let author = self.whose.author(global, &session, options.own_key).await?;
+        let (session, author) = self.connect(global, options).await?;
         let proven = kv::read(&session, &author, &self.name, options).await?;
         Ok((session, proven))
     }
+
+    async fn prove_past(
+        &self,
+        global: &Global,
+        question: Question,
+    ) -> Result<(Session, ProvenPast), Failure> {
+        let key = self.whose.own_key()?;
+        let options = self.options(key.as_ref());
+        let (session, author) = self.connect(global, options).await?;
+        let proven = kv::past(&session, &author, &self.name, question, options).await?;
+        Ok((session, proven))
+    }
+
+    fn options<'a>(&self, own_key: Option<&'a impl Signer>) -> ReadOptions<'a> {
+        let mut options = ReadOptions::default();
+        options.allow_revoked = self.whose.allow_revoked;
+        options.own_key = own_key.map(|key| key as &dyn Signer);
+        options
+    }
+
+    /// Returns the session, and the author's id or key.
+    async fn connect(
+        &self,
+        global: &Global,
+        options: ReadOptions<'_>,
+    ) -> Result<(Session, Hash), Failure> {
+        let session = session::connect(&global.settings()?).await?;
+        let author = self.whose.author(global, &session, options.own_key).await?;
+        Ok((session, author))
+    }
+}
+
+/// The failure for a name whose latest version is a deletion. Its exit code is that of an absent name.
+pub fn deleted(name: &VerifiedName, latest: &Version) -> Failure {
+    Failure::not_found(deletion(name, latest)).with_key(VALUE_DELETED)
 }
 
 fn table(version: &Version) -> Vec<(String, String)> {

@@ -3,7 +3,6 @@
 //! Unlike a proof file, a response may lack the genesis and changes of members. They come from further responses in the
 //! file, from `--genesis`, or else from a node that the user has named.
 
-use cairn_client::json::acts::Acts;
 use cairn_client::json::saved::{self, Saved, SavedError};
 use cairn_client::session::{self, read_genesis};
 use cairn_ledger::chain::Chain;
@@ -13,7 +12,6 @@ use cairn_ledger::verify;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::held::unusable;
-use crate::output::{line, many, timestamp};
 
 /// Reads the responses in `text`, which must be of the ledger `pinned`, and adds what their proof lacks.
 pub async fn read(global: &Global, pinned: &Hash, text: &str) -> Result<(Chain, Saved), Failure> {
@@ -58,22 +56,4 @@ async fn complete_from_node(global: &Global, saved: &mut Saved) -> Result<(), Fa
     saved
         .add_epoch_changes(&session.epoch_changes())
         .map_err(unusable)
-}
-
-/// Says how much of an authority's log a response contains, and lists those acts.
-pub fn act_lines(acts: &Acts) -> Vec<(String, String)> {
-    let mut lines = vec![line("acts", acts.coverage())];
-    for act in &acts.listed {
-        let time = timestamp(act.timestamp_ms);
-        let mut parts = vec![format!(
-            "{} in {} at {time}, leaf {}",
-            act.kind, act.region, act.leaf_index
-        )];
-        parts.extend((act.codes > 0).then(|| many(act.codes.into(), "health code")));
-        parts.extend(
-            (!act.order_id.is_empty()).then(|| format!("order {} ({})", act.order_id, act.reason)),
-        );
-        lines.push(line(&format!("act {}", act.index + 1), parts.join("; ")));
-    }
-    lines
 }

@@ -3,22 +3,24 @@
 use cairn_audit::filter::is_same_name;
 use cairn_client::age::Age;
 use cairn_client::author_search::AuthorKey;
-use cairn_client::kv::{self, VerifiedName};
+use cairn_client::kv;
 use cairn_ledger::encoding::visible;
 use clap::Args;
 
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::versions;
+
+const OTHER_KIND: &str =
+    "--name and --author need a proof from cairn kv get, and this proof is of another kind";
 
 /// The flags of `cairn proof verify` for a value in a register.
 #[derive(Debug, Args)]
 pub struct Expected {
-    /// For a register: fail unless the proof is about this name
+    /// For a register: fail unless the proof is about this name. If the name is deleted, exit with 3
     #[arg(long, value_name = "NAME")]
     name: Option<String>,
-    /// For a register: fail unless the proof is about this author. Several authors can have one name, so
-    /// prefer the id
+    /// For a register or an author's entries: fail unless the proof is about this author. Several authors
+    /// can have one name, so prefer the id
     #[arg(long, value_name = "ID|NAME")]
     author: Option<AuthorKey>,
     /// For a register: accept the value of an author whose key is revoked
@@ -26,39 +28,70 @@ pub struct Expected {
     allow_revoked: bool,
 }
 
+/// Whose name a verified proof is about.
+#[derive(Debug)]
+pub struct Subject<'a> {
+    /// The author's id.
+    pub author: &'a [u8],
+    /// The author's name. `None`: no author has this id.
+    pub author_name: Option<&'a str>,
+    /// Whether the author's key is revoked.
+    pub author_revoked: bool,
+    /// The name in the register.
+    pub name: &'a str,
+}
+
 impl Expected {
-    /// Checks the proof of a name. `None`: the proof is of another kind.
-    pub fn check_name(&self, proven: Option<&VerifiedName>) -> Result<(), Failure> {
-        let Some(proven) = proven else {
-            if self.name.is_some() || self.author.is_some() {
-                return Err(Failure::usage(
-                    "--name and --author need a proof from cairn kv get, and this proof is of another kind",
-                ));
-            }
-            return Ok(());
-        };
-        if let Some(name) = self.name.as_ref().filter(|name| **name != proven.name) {
+    /// Whether the user expects a name or an author.
+    pub fn is_specified(&self) -> bool {
+        self.name.is_some() || self.author.is_some()
+    }
+
+    /// Checks a proof that is about neither a name nor an author.
+    pub fn check_other_kind(&self) -> Result<(), Failure> {
+        if self.is_specified() {
+            return Err(Failure::usage(OTHER_KIND));
+        }
+        Ok(())
+    }
+
+    /// Checks the proof of a name.
+    pub fn check_register(&self, proven: &Subject<'_>) -> Result<(), Failure> {
+        if let Some(name) = self.name.as_ref().filter(|name| *name != proven.name) {
             return Err(Failure::invalid_proof(format!(
                 "the proof is about the name \"{}\", and not about \"{}\"",
-                visible::escape(&proven.name),
+                visible::escape(proven.name),
                 visible::escape(name)
             )));
         }
+        self.check_author(proven.author, proven.author_name)?;
+        kv::check_author(proven.author_revoked, self.allow_revoked)
+    }
+
+    /// Checks the proof of an author's entries.
+    pub fn check_list(&self, author: &[u8], author_name: &str) -> Result<(), Failure> {
+        if self.name.is_some() {
+            return Err(Failure::usage(OTHER_KIND));
+        }
+        self.check_author(author, Some(author_name))
+    }
+
+    fn check_author(&self, id: &[u8], name: Option<&str>) -> Result<(), Failure> {
         let is_expected = match &self.author {
             None => true,
-            Some(AuthorKey::Id(id)) => proven.author == id.0[..],
-            Some(AuthorKey::Name(name)) => proven
-                .author_name
-                .as_ref()
-                .is_some_and(|own| is_same_name(own, name)),
+            Some(AuthorKey::Id(expected)) => *id == expected.0,
+            Some(AuthorKey::Name(expected)) => {
+                name.is_some_and(|name| is_same_name(name, expected))
+            }
         };
-        if !is_expected {
-            let author = versions::author(proven);
-            return Err(Failure::invalid_proof(format!(
-                "the proof is about another author: {author}"
-            )));
+        if is_expected {
+            return Ok(());
         }
-        kv::check_author(proven.author_revoked, self.allow_revoked)
+        let id = hex::encode(id);
+        let author = name.map_or_else(|| id.clone(), |name| format!("{name} ({id})"));
+        Err(Failure::invalid_proof(format!(
+            "the proof is about another author: {author}"
+        )))
     }
 }
 

@@ -12,7 +12,6 @@ use cairn_client::age::Age;
 use cairn_client::authors::AuthorNames;
 use cairn_client::evidence::document_hash;
 use cairn_client::json::entry::EntryFacts;
-use cairn_client::json::kv::NameFacts;
 use cairn_client::json::map::MapFacts;
 use cairn_client::json::proof::Facts;
 use cairn_client::session::rejected;
@@ -26,7 +25,7 @@ use cairn_ledger::data::records::erased::ValueId;
 use cairn_ledger::edition::TRANSACTIONS;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::runtime::signers;
+use cairn_ledger::runtime::{author_log, signers};
 use cairn_ledger::verify::facts::{
     self, CodeFacts, NotShown, PrizeFacts, ReadingTime, SetBy, not_shown,
 };
@@ -37,7 +36,6 @@ use cairn_proto::v1;
 use serde_json::{Value, json};
 
 use super::applicant as sentences;
-use super::expected::Expected;
 use crate::certificate::{Certificate, list, role_label};
 use crate::commands::entry::EntryView;
 use crate::commands::status_label::{effective_label, label};
@@ -53,24 +51,28 @@ const HOW_TO_OPEN: &str = "to open the row, add --receipts CSV, or --salt HEX --
 /// The explanation of a verified proof.
 #[derive(Debug)]
 pub struct Explanation {
-    /// What a reader must know before anything else.
-    warning: Option<String>,
+    /// The lines that answer the reader's question, above all others.
+    pub answer: Vec<(String, String)>,
+    /// What a reader must know before relying on the proof.
+    pub warning: Option<String>,
+    /// How the command fails after printing the explanation, because the valid proof shows no value.
+    pub failure: Option<Failure>,
     /// When the proven state was the latest. `None`: the proof is about a past event.
     pub as_of_ms: Option<u64>,
     /// The ledger's name and chain id.
-    ledger: String,
-    proven: Vec<String>,
-    not_proven: Vec<String>,
-    entry: Option<EntryView>,
-    certificate: Certificate,
+    pub(super) ledger: String,
+    pub(super) proven: Vec<String>,
+    pub(super) not_proven: Vec<String>,
+    pub(super) entry: Option<EntryView>,
+    pub(super) certificate: Certificate,
     /// The steps of a verifier, if requested.
     pub steps: Vec<Step>,
     /// The facts, as every front end has them.
-    facts: Value,
+    pub(super) facts: Value,
 }
 
 impl Explanation {
-    fn new(
+    pub(super) fn new(
         chain: &Chain,
         checkpoint: &CertifiedCheckpoint,
         proven: Vec<String>,
@@ -82,7 +84,9 @@ impl Explanation {
             one => remedies::not_proven(one),
         };
         Explanation {
+            answer: Vec::new(),
             warning: None,
+            failure: None,
             as_of_ms: Some(checkpoint.latest_as_of_ms()),
             ledger: format!("{} ({})", chain.genesis.name, chain.id),
             proven,
@@ -140,6 +144,7 @@ impl Explanation {
             lines.len()
         };
         lines.insert(position, line("proof", validity));
+        lines.splice(0..0, self.answer.iter().cloned());
         lines.extend([
             line("ledger", &self.ledger),
             line("it proves", list(&self.proven)),
@@ -287,41 +292,6 @@ pub fn code_history(
     ))
 }
 
-/// Explains the proof of the values under a name.
-pub fn kv(chain: &Chain, given: &v1::KvProof, expected: &Expected) -> Result<Explanation, Failure> {
-    let name = verify::kv(chain, given).map_err(rejected)?;
-    expected.check_name(Some(&name))?;
-    let as_of = timestamp(name.checkpoint.latest_as_of_ms());
-    let said = name.latest().map_or_else(
-        || versions::absence(&name),
-        |latest| versions::presence(&name, latest),
-    );
-    let mut proven = Vec::from_iter(versions::revocation(&name).map(|(_, warning)| warning));
-    proven.push(format!("as of {as_of}, {said}"));
-    proven.extend(
-        name.versions
-            .iter()
-            .map(versions::row)
-            .map(|(version, said)| format!("{version}: {said}")),
-    );
-    if let Some(approver) = name.approver.as_ref().filter(|_| name.latest().is_some()) {
-        let id = hex::encode(&approver.id);
-        proven.push(format!(
-            "the author's approver, {} ({id}), co-signed each of these versions",
-            approver.name
-        ));
-    }
-    if name.latest().is_some() && name.has_all_versions() {
-        proven.push("there was no other version".to_owned());
-    }
-    let not_shown = not_shown::of_name(&name);
-    let facts = Facts::Name(NameFacts::of(&name));
-    Ok(Explanation {
-        warning: Some(versions::file_warning()),
-        ..Explanation::new(chain, &name.checkpoint, proven, &not_shown, facts)
-    })
-}
-
 fn absence(verified: &VerifiedValue) -> String {
     let key = hex::encode(&verified.key);
     match verified.namespace.as_str() {
@@ -331,6 +301,9 @@ fn absence(verified: &VerifiedValue) -> String {
         signers::NAMESPACE => format!("{key} is not an author's id"),
         signers::KEY_NAMESPACE => format!("no author ever signed with {key}"),
         code::ERASED_NAMESPACE => not_erased(verified),
+        author_log::NAMESPACE if verified.key.len() == Hash::LEN => {
+            format!("the authors' logs have no entry of {key}")
+        }
         namespace => format!("the map holds nothing under ({namespace}, {key})"),
     }
 }
@@ -418,6 +391,28 @@ fn presence(
             let erased = value_in_transaction(&verified.key);
             let erased = erased.unwrap_or_else(|| format!("the body of entry {key}"));
             vec![format!("{erased} was erased, by leaf {leaf}")]
+        }
+        author_log::NAMESPACE if verified.key.is_empty() => {
+            let start: v1::AuthorLogStart = decode(value)?;
+            let time = ledger_time(start.timestamp_ms);
+            vec![format!(
+                "the authors' logs begin with leaf {}, at {time}",
+                start.leaf_index
+            )]
+        }
+        author_log::NAMESPACE => {
+            let page: v1::AuthorLogPage = decode(value)?;
+            let id = hex::encode(verified.key.get(..Hash::LEN).unwrap_or_default());
+            let is_last = verified.key.len() == Hash::LEN;
+            vec![format!(
+                "the value below is page {} of the log of {id}, {}",
+                author_log::page_number(&page),
+                if is_last {
+                    "and its last page"
+                } else {
+                    "which has later pages"
+                }
+            )]
         }
         namespace if decoded.is_object() => {
             vec![format!(

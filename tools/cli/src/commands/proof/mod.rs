@@ -3,27 +3,30 @@
 //! The CLI verifies a proof before writing it. A proof file contains the genesis, so a verifier
 //! needs only the chain id.
 //!
-//! `explain` describes what a proof shows. `applicant` does that for lotteries, and `checkpoints`
-//! for consistency proofs. `answers` completes responses that were saved with grpcurl or curl. `expected`
-//! compares a valid proof with what the user has asked for.
+//! `explain` describes what a proof shows. `register` does that for names, `lists` for complete lists, `applicant` for
+//! lotteries, and `checkpoints` for consistency proofs. `answers` completes responses that were saved with grpcurl or
+//! curl. `expected` compares a valid proof with what the user has asked for.
 
 mod answers;
 mod applicant;
 mod checkpoints;
 mod expected;
 mod explain;
+mod lists;
+mod register;
 
 use std::path::{Path, PathBuf};
 
 use bytes::Bytes;
 use cairn_audit::lottery::record;
 use cairn_audit::missing::Missing;
+use cairn_client::author_search::AuthorKey;
 use cairn_client::health_code;
 use cairn_client::ids::{EntryKey, parse_hash};
-use cairn_client::json::acts::Acts;
+use cairn_client::json::duration::{Moment, parse_moment};
 use cairn_client::json::saved::{self, Saved};
 use cairn_client::session::{self, Session, rejected};
-use cairn_client::{entries, history, json, proofs, system};
+use cairn_client::{author_entries, entries, history, json, proofs, system};
 use cairn_files::shell::quoted;
 use cairn_ledger::apps::health_codes::code;
 use cairn_ledger::chain::Chain;
@@ -38,8 +41,9 @@ use serde::Serialize;
 use crate::certificate::list;
 use crate::exit::Failure;
 use crate::global::{Global, pinned_chain_id};
-use crate::held;
 use crate::output::{self, count, line};
+use crate::period::{self, End};
+use crate::{held, past};
 use checkpoints::Shown;
 use expected::Expected;
 use explain::{Explanation, Opening};
@@ -65,10 +69,14 @@ command exits with 2 if the file does not contain a complete proof.
 A proof of a state is valid at any age, and the first line shows that age. To accept only a recent
 proof, pass --max-age on the command line.
 
+For a past value, the command prints the period of each version. With --at, it also answers for that
+time. It then exits with 3 if the name was deleted or absent, and with 1 if the value is uncertain.
+
 Examples:
   cairn proof verify entry.proof --chain-id 5c0f…e1
   cairn proof verify entry.proof --chain-id 5c0f…e1 --steps
   cairn proof verify licence.proof --name licence/17 --author 3b6a…29 --max-age 3600 --chain-id 5c0f…e1
+  cairn proof verify june.proof --at 2026-06-01T14:30:00+08:00 --chain-id 5c0f…e1
   cairn proof verify film.proof --file film.mp4 --chain-id 5c0f…e1
   cairn proof verify mine.proof --receipts receipts.csv --chain-id 5c0f…e1
   cairn proof verify tuesday.proof --held monday.bin --chain-id 5c0f…e1
@@ -93,6 +101,26 @@ pub enum Get {
         /// Include the entry's body in the file
         #[arg(long)]
         with_body: bool,
+    },
+    /// Prove all entries that an author has signed or approved in a period
+    #[command(after_help = "\
+The file lists the accepted entries without their bodies, and proves that none is missing. It needs
+edition 11, and covers only the time from that edition on.
+
+Example:
+  cairn proof get author-entries \"Licensing Office\" --since 2026-06-01 --through 2026-06-30 \\
+    --out office.proof --genesis genesis.bin")]
+    AuthorEntries {
+        /// The author's id, a public key or the registered name
+        #[arg(value_name = "ID|NAME")]
+        author: AuthorKey,
+        #[arg(long, value_name = "TIME", value_parser = parse_moment, help = period::START)]
+        since: Option<Moment>,
+        #[command(flatten)]
+        end: End,
+        /// The proof file to write
+        #[arg(long, value_name = "FILE")]
+        out: PathBuf,
     },
     /// Prove the value of a key in the map (the ledger's current state), or prove that the key has no value
     #[command(
@@ -188,6 +216,9 @@ pub struct Verify {
     /// health code: the time of the proof)
     #[arg(long, value_name = "MS")]
     now_ms: Option<u64>,
+    #[arg(long, value_name = "TIME", value_parser = parse_moment, conflicts_with = "now_ms")]
+    #[arg(help = format!("For a past value: say which version held at this time. {}", past::TIME))]
+    at: Option<Moment>,
     #[command(flatten)]
     expected: Expected,
 }
@@ -255,6 +286,26 @@ impl Get {
                     Bytes::new()
                 };
                 ("entry", out, verify::entry_file(chain, receipt, body))
+            }
+            Get::AuthorEntries {
+                author,
+                since,
+                end,
+                out,
+            } => {
+                let id = crate::author::id(&session, &author, v1::Role::Unspecified).await?;
+                let proven =
+                    author_entries::prove(&session, &id, period::start_ms(since), end.to_ms())
+                        .await;
+                let (file, list) = proven.map_err(|failure| end.advise(failure))?;
+                warning = lists::uncovered(&list);
+                output::note(format_args!(
+                    "{} {}",
+                    output::entries(list.entries.len() as u64),
+                    lists::period(list.from_ms, list.to_ms)
+                ));
+                end.note();
+                ("author-entries", out, file)
             }
             Get::Map {
                 namespace,
@@ -356,17 +407,14 @@ impl Verify {
                 };
                 Failure::invalid_proof(format!("{name}: {error}{newer}"))
             })?;
-            print(global, self.explain(global, &chain, &file)?, &file);
-            return Ok(());
+            let (shown, failure) = self.explain(global, &chain, &file)?;
+            print(global, shown, &file);
+            return failure.map_or(Ok(()), Err);
         };
         let (chain, saved) = answers::read(global, &pinned, text)
             .await
             .map_err(in_file)?;
-        let (mut facts, mut lines) = self.explain_saved(global, &chain, &saved)?;
-        if let Some(acts) = Acts::of(&saved.file, saved.acts.as_ref()) {
-            lines.splice(1..1, answers::act_lines(&acts));
-            facts[json::acts::KEY] = serde_json::json!(acts);
-        }
+        let ((mut facts, mut lines), failure) = self.explain_saved(global, &chain, &saved)?;
         let unproven = json::proof::unproven_fields(&chain, &saved);
         let mut unproven = unproven.map_err(held::unusable).map_err(in_file)?;
         if saved.lone_checkpoint().is_some() && self.held.is_some() {
@@ -375,7 +423,7 @@ impl Verify {
         lines.extend((!unproven.is_empty()).then(|| line("unproven fields", list(&unproven))));
         facts[json::proof::UNPROVEN_KEY] = unproven.into();
         print(global, (facts, lines), &saved.file);
-        Ok(())
+        failure.map_or(Ok(()), Err)
     }
 
     fn explain_saved(
@@ -383,13 +431,14 @@ impl Verify {
         global: &Global,
         chain: &Chain,
         saved: &Saved,
-    ) -> Result<Shown, Failure> {
+    ) -> Result<(Shown, Option<Failure>), Failure> {
         let Some(lone) = saved.lone_checkpoint() else {
             return self.explain(global, chain, &saved.file);
         };
         self.check_flags_of_checkpoints(global)?;
         let shown = checkpoints::lone(chain, lone, self.held.as_deref());
-        shown.map_err(|failure| failure.during(&self.file.display().to_string()))
+        let name = self.file.display().to_string();
+        Ok((shown.map_err(|failure| failure.during(&name))?, None))
     }
 
     fn check_flags_of_checkpoints(&self, global: &Global) -> Result<(), Failure> {
@@ -400,21 +449,33 @@ impl Verify {
                 self.file.display()
             )));
         }
-        self.expected.check_name(None)?;
+        self.check_no_time()?;
+        self.expected.check_other_kind()?;
         expected::check_age(global, None)
     }
 
+    /// Refuses `--at` for a proof of another kind, which would seem to answer for that time.
+    fn check_no_time(&self) -> Result<(), Failure> {
+        if self.at.is_some() {
+            return Err(Failure::usage(
+                "--at is only for the proof of a past value; to get one, run cairn kv get --at TIME --out FILE",
+            ));
+        }
+        Ok(())
+    }
+
+    /// What to print about a valid proof, and how the command then fails if the proof shows no value.
     fn explain(
         &self,
         global: &Global,
         chain: &Chain,
         file: &v1::ProofFile,
-    ) -> Result<Shown, Failure> {
+    ) -> Result<(Shown, Option<Failure>), Failure> {
         let name = self.file.display().to_string();
         if let Some(receipt) = &file.consistency {
             self.check_flags_of_checkpoints(global)?;
             let shown = checkpoints::receipt(chain, &self.file, receipt, self.held.as_deref());
-            return shown.map_err(|failure| failure.during(&name));
+            return Ok((shown.map_err(|failure| failure.during(&name))?, None));
         }
         if self.held.is_some() && !global.defaults.has("held") {
             return Err(Failure::usage(
@@ -422,11 +483,15 @@ impl Verify {
             ));
         }
         let opening = self.opening(file.applicant.as_ref())?;
-        let time = ReadingTime::new(self.now_ms, system::now_ms());
+        if file.past.is_none() {
+            self.check_no_time()?;
+        }
+        let requested_ms = self.at.map(past::time_ms).or(self.now_ms);
+        let time = ReadingTime::new(requested_ms, system::now_ms());
         let explanation = explain_file(chain, file, opening.as_ref(), time, &self.expected);
         let mut explanation = explanation.map_err(|failure| failure.during(&name))?;
-        if file.kv.is_none() {
-            self.expected.check_name(None)?;
+        if file.kv.is_none() && file.past.is_none() && file.author_entries.is_none() {
+            self.expected.check_other_kind()?;
         }
         expected::check_age(global, explanation.as_of_ms)
             .map_err(|failure| failure.during(&name))?;
@@ -444,7 +509,15 @@ impl Verify {
             let steps = verify::steps(chain, receipt);
             explanation.steps = steps.map_err(|error| Failure::invalid_proof(error.to_string()))?;
         }
-        Ok((explanation.json(), explanation.table()))
+        let mut facts = explanation.json();
+        let mut lines = explanation.table();
+        let acts =
+            json::proof::acts_of(chain, file).map_err(|error| rejected(error).during(&name))?;
+        if let Some(acts) = acts {
+            lines.splice(1..1, lists::act_lines(&acts));
+            facts[json::acts::KEY] = serde_json::json!(acts);
+        }
+        Ok(((facts, lines), explanation.failure))
     }
 
     /// What opens the row, if the user provided it.
@@ -500,6 +573,12 @@ fn explain_file(
     time: ReadingTime,
     expected: &Expected,
 ) -> Result<Explanation, Failure> {
+    if let Some(proof) = &file.past {
+        return register::past(chain, proof, time, expected);
+    }
+    if let Some(proof) = &file.author_entries {
+        return lists::author_entries(chain, proof, expected);
+    }
     match (&file.receipt, &file.map_receipt, &file.applicant, &file.kv) {
         (Some(receipt), None, None, None) => explain::entry(chain, receipt, &file.body),
         (None, Some(receipt), None, None) => match &file.earlier_states[..] {
@@ -507,7 +586,7 @@ fn explain_file(
             earlier => explain::code_history(chain, receipt, earlier, time),
         },
         (None, None, Some(proof), None) => explain::applicant(chain, proof, opening, time.now_ms()),
-        (None, None, None, Some(proof)) => explain::kv(chain, proof, expected),
+        (None, None, None, Some(proof)) => register::latest(chain, proof, expected),
         _ => {
             let message = "does not contain exactly one proof";
             Err(Failure::invalid_proof(message.to_owned()))

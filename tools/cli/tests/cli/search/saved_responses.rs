@@ -75,7 +75,7 @@ fn every_saved_response_verifies_or_names_the_missing_call() {
 }
 
 #[test]
-fn a_response_from_which_the_acts_were_removed_is_not_complete() {
+fn a_response_from_which_the_acts_were_removed_is_invalid() {
     let published = Published::read();
     let folder = TempDir::new().unwrap();
     let path = folder.path().join("response.json");
@@ -91,13 +91,13 @@ fn a_response_from_which_the_acts_were_removed_is_not_complete() {
     let case = published.cases().iter().find(is_acts).unwrap();
     let whole = published.response(case);
     let total = whole["range"]["acts"].as_array().unwrap().len();
-    for (response, listed) in [(whole.clone(), total), (json!({ "log": whole["log"] }), 0)] {
-        fs::write(&path, published.file(case, &response)).unwrap();
-        let acts = &json(&verify)["acts"];
-        assert_eq!(acts["total"], total);
-        assert_eq!(acts["listed"].as_array().unwrap().len(), listed);
-        assert_eq!(acts["is_complete"], listed == total);
-    }
+    fs::write(&path, published.file(case, whole)).unwrap();
+    let acts = &json(&verify)["acts"];
+    assert_eq!(acts["total"], total);
+    assert_eq!(acts["listed"].as_array().unwrap().len(), total);
+    assert_eq!(acts["period"], json!({ "from_ms": 0, "to_ms": null }));
+    fs::write(&path, published.file(case, &json!({ "log": whole["log"] }))).unwrap();
+    fails(&verify, 10);
 }
 
 /// The JSON pointer of each string, number and Boolean in `value`. Of a list, only the last item counts.

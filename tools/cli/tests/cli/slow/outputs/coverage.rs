@@ -79,6 +79,10 @@ pub const WRITING: &[&str] = &[
 /// Commands that read, and why they are not run.
 pub const LEFT_OUT: &[(&str, &str)] = &[
     ("status", "it is an alias of member status"),
+    (
+        "proof get author-entries",
+        "the recorded ledger has edition 1: see past.rs",
+    ),
     ("completion", "clap makes its output from the flags"),
     (
         "audit follow",
