@@ -1,6 +1,6 @@
 //! Finds an author by its name, which several authors may have.
 
-use cairn_client::author_search::AuthorKey;
+use cairn_client::author_search::{AuthorKey, required_indexes};
 use cairn_client::failure::Failure;
 use cairn_client::index::RequiredAnswers;
 use cairn_client::json::words::role_word;
@@ -9,9 +9,37 @@ use cairn_client::session::Session;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{EntryKind, Role};
 
-use crate::authors::{self, Registered};
+use crate::authors::{self, Authors, Registered};
 use crate::filter::{Filter, is_same_name};
 use crate::search::Search;
+
+/// The cause key of [`find`] if several authors have the name.
+pub const AUTHOR_AMBIGUOUS: &str = "AUTHOR_AMBIGUOUS";
+
+/// Returns the id of the author with this registered name. Case, blanks and marks make no difference.
+///
+/// Fails with [`AUTHOR_AMBIGUOUS`] and a list of ids if several authors have the name. Revoked authors count too.
+///
+/// A node that hid a namesake would choose the author, so the call needs the indexes of two institutions, and reads all
+/// blocks without them. A session with only one node relies on that node's index.
+///
+/// ```no_run
+/// # async fn read(session: &cairn_client::session::Session) -> Result<(), cairn_client::failure::Failure> {
+/// let office = cairn_audit::namesakes::find(session, "Licensing Office").await?;
+/// let licence = cairn_client::kv::get(session, &office, "licence/17").await?;
+/// # Ok(()) }
+/// ```
+pub async fn find(session: &Session, name: &str) -> Result<Hash, Failure> {
+    if name.trim().is_empty() {
+        return Err(Failure::usage("the author's name is empty"));
+    }
+    let all = called(session, name, required_indexes(session), &()).await?;
+    match &all.authors[..] {
+        [] => unlisted(session, name, &all).await,
+        [only] => Ok(id(only)),
+        several => Err(ambiguous(name, several).with_key(AUTHOR_AMBIGUOUS)),
+    }
+}
 
 /// The id of the author with this name. Of namesakes, also revoked ones, it is the only one that has put values.
 ///
@@ -23,35 +51,56 @@ pub async fn with_register(
     has_several_nodes: bool,
     progress: &dyn Progress,
 ) -> Result<Hash, Failure> {
-    let newest = session.checkpoint().await?;
     let needs = if has_several_nodes {
         RequiredAnswers::Two
     } else {
         RequiredAnswers::One
     };
-    let mut all = match authors::in_indexes(session, &newest, needs, progress).await? {
-        Some(all) => all,
-        None => authors::list(session, false, progress).await?,
-    };
-    all.authors
-        .retain(|one| is_same_name(&one.author.name, name));
+    let all = called(session, name, needs, progress).await?;
     match &all.authors[..] {
-        // Its error suggests similar names.
-        [] => {
-            let name = AuthorKey::Name(name.to_owned());
-            let found = first_match(session, &name, Role::Unspecified).await;
-            found.map_err(|failure| match &all.indexes[..] {
-                [only] => failure
-                    .map(|message| format!("{message} (according to the index of {only} alone)")),
-                _ => failure,
-            })
-        }
+        [] => unlisted(session, name, &all).await,
         [only] => Ok(id(only)),
         several @ [first, ..] => {
             let writer = writer(session, several, needs, progress).await?;
             Ok(writer.unwrap_or(id(first)))
         }
     }
+}
+
+/// The authors with this name, by the indexes of enough institutions, or else by the log.
+async fn called(
+    session: &Session,
+    name: &str,
+    needs: RequiredAnswers,
+    progress: &dyn Progress,
+) -> Result<Authors, Failure> {
+    let newest = session.checkpoint().await?;
+    let mut all = match authors::in_indexes(session, &newest, needs, progress).await? {
+        Some(all) => all,
+        None => authors::list(session, false, progress).await?,
+    };
+    all.authors
+        .retain(|one| is_same_name(&one.author.name, name));
+    Ok(all)
+}
+
+/// Searches again for a name that [`called`] has not found, because the error of that search suggests similar names.
+async fn unlisted(session: &Session, name: &str, all: &Authors) -> Result<Hash, Failure> {
+    let name = AuthorKey::Name(name.to_owned());
+    let found = first_match(session, &name, Role::Unspecified).await;
+    found.map_err(|failure| match &all.indexes[..] {
+        [only] => {
+            failure.map(|message| format!("{message} (according to the index of {only} alone)"))
+        }
+        _ => failure,
+    })
+}
+
+fn ambiguous(name: &str, namesakes: &[Registered]) -> Failure {
+    let listed = Vec::from_iter(namesakes.iter().map(describe)).join("\n  ");
+    Failure::failed(format!(
+        "several authors are called \"{name}\"; specify one of them by id:\n  {listed}"
+    ))
 }
 
 fn id(one: &Registered) -> Hash {
@@ -100,12 +149,7 @@ pub async fn choose(session: &Session, author: &AuthorKey, role: Role) -> Result
         // Its error suggests similar names.
         [] => first_match(session, author, role).await,
         [only] => Ok(id(only)),
-        several => {
-            let listed = Vec::from_iter(several.iter().map(describe)).join("\n  ");
-            Err(Failure::failed(format!(
-                "several authors are called \"{name}\"; specify one of them by id:\n  {listed}"
-            )))
-        }
+        several => Err(ambiguous(name, several)),
     }
 }
 
@@ -135,15 +179,11 @@ async fn first_match(session: &Session, author: &AuthorKey, role: Role) -> Resul
 /// Authors of another role cannot be meant: an institution's authors all have its name. A revoked author can be,
 /// because its acts are still audited. A revoked shop cannot, because it redeems no prize.
 async fn candidates(session: &Session, name: &str, role: Role) -> Result<Vec<Registered>, Failure> {
-    let newest = session.checkpoint().await?;
-    let all = match authors::in_indexes(session, &newest, RequiredAnswers::One, &()).await? {
-        Some(all) => all,
-        None => authors::list(session, false, &()).await?,
-    };
+    let all = called(session, name, RequiredAnswers::One, &()).await?;
     let is_candidate = |one: &Registered| {
         let has_role = [Role::Unspecified, one.author.role()].contains(&role);
         let is_revoked_shop = role == Role::PointOfSale && one.author.public_key.is_empty();
-        has_role && !is_revoked_shop && is_same_name(&one.author.name, name)
+        has_role && !is_revoked_shop
     };
     Ok(all.authors.into_iter().filter(is_candidate).collect())
 }

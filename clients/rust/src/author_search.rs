@@ -13,6 +13,7 @@ use crate::authors::Signer;
 use crate::entries;
 use crate::failure::Failure;
 use crate::ids::parse_hash;
+use crate::index::RequiredAnswers;
 use crate::session::Session;
 use crate::text::NEAR;
 
@@ -56,6 +57,16 @@ impl AuthorKey {
         Hash::from_slice(&id).ok_or_else(|| {
             Failure::invalid_proof(format!("the id of \"{name}\" does not have 32 bytes"))
         })
+    }
+}
+
+/// How many indexes have to list the authors before a name counts as unique. A user who has passed only one node relies
+/// on that node.
+pub fn required_indexes(session: &Session) -> RequiredAnswers {
+    if session.selector().nodes.count() > 1 {
+        RequiredAnswers::Two
+    } else {
+        RequiredAnswers::One
     }
 }
 
