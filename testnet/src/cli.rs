@@ -43,7 +43,7 @@ A cluster uses the first free block of 400 ports, starting at 7400, or at the po
 const UP_EXAMPLES: &str = "\
 Examples:
   testnet/up
-  testnet/up tests --nodes 1
+  testnet/up tests --nodes 1 -o json
   testnet/up city --nodes 5 --replicas 2
 
 A cluster is one directory below --data, which you can move, rename or copy. If the cluster's ports are in use, or
@@ -105,6 +105,9 @@ struct Up {
     /// Give the institutions, regions and reasons of a new cluster Chinese names
     #[arg(long)]
     chinese: bool,
+    /// The output format
+    #[arg(long, short, value_parser = ["table", "json"], default_value = "table")]
+    output: String,
     /// For tests: register the offices of a new cluster after its genesis
     #[arg(long, hide = true)]
     late_offices: bool,
@@ -173,6 +176,7 @@ async fn run(cli: Cli) -> anyhow::Result<()> {
             granters,
             rules,
             chinese,
+            output,
             late_offices,
         }) => {
             let overrides = Overrides {
@@ -182,7 +186,7 @@ async fn run(cli: Cli) -> anyhow::Result<()> {
                 has_late_offices: late_offices,
                 ..Overrides::default()
             };
-            manage::up(layout(&name)?, nodes, replicas, overrides).await
+            manage::up(layout(&name)?, nodes, replicas, overrides, output == "json").await
         }
         Command::Down(Down { name, delete, node }) => match node {
             Some(node) => manage::stop_node(layout(&name)?, node).await,

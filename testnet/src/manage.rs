@@ -1,5 +1,6 @@
 //! Clusters that keep running: the commands up, down and status.
 
+use std::path::{Path, absolute};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
@@ -49,6 +50,7 @@ pub async fn up(
     nodes: Option<usize>,
     replicas: u64,
     overrides: Overrides<'_>,
+    as_json: bool,
 ) -> anyhow::Result<()> {
     let began = Instant::now();
     let programs = Programs::find()?;
@@ -130,7 +132,50 @@ pub async fn up(
             return Err(error);
         }
     };
-    let seconds = began.elapsed().as_secs_f64();
+    if as_json {
+        println!("{}", description(&cluster)?);
+    } else {
+        print_started(&cluster, &programs, started, began.elapsed(), is_empty)?;
+    }
+    drop((lock, reservation, cluster));
+    keep_running(layout).await
+}
+
+/// What an application's tests need to use a cluster.
+fn description(cluster: &Cluster) -> anyhow::Result<serde_json::Value> {
+    let layout = cluster.layout();
+    let path = |path: &Path| absolute(path).map(|path| path.display().to_string());
+    let nodes = cluster.plan.nodes.iter().map(|node| {
+        json!({
+            "node": node.raft_id,
+            "institution": node.institution,
+            "role": node.role,
+            "grpc": format!("http://{}", node.ports.grpc),
+            "offices": format!("http://{}", node.ports.offices),
+        })
+    });
+    let replicas = cluster.replica_ids().into_iter();
+    let replicas = replicas.map(|id| json!({"node": id, "grpc": cluster.replica_url(id)}));
+    Ok(json!({
+        "name": layout.name(),
+        "chain_id": cluster.plan.chain_id,
+        "genesis": path(&layout.genesis())?,
+        "keys": path(&layout.root().join("keys"))?,
+        "nodes": Vec::from_iter(nodes),
+        "replicas": Vec::from_iter(replicas),
+    }))
+}
+
+/// Says how many nodes were started, and how to use them.
+fn print_started(
+    cluster: &Cluster,
+    programs: &Programs,
+    started: usize,
+    took: Duration,
+    is_empty: bool,
+) -> anyhow::Result<()> {
+    let layout = cluster.layout();
+    let seconds = took.as_secs_f64();
     match started {
         0 => println!("\"{}\" is already running\n", layout.name()),
         n => println!(
@@ -139,7 +184,7 @@ pub async fn up(
             count(n as u64, "node", "nodes")
         ),
     }
-    print_endpoints(&layout, &cluster.plan);
+    print_endpoints(layout, &cluster.plan);
     for id in cluster.replica_ids() {
         let ports = cluster.replica_ports(id);
         println!(
@@ -147,16 +192,15 @@ pub async fn up(
             ports.grpc, ports.offices, ports.metrics
         );
     }
-    print_limits(&cluster)?;
-    print_commands(&layout, &programs, &cluster.plan, None);
+    print_limits(cluster)?;
+    print_commands(layout, programs, &cluster.plan, None);
     if is_empty {
         println!(
             "\nthis ledger is empty; for one with a lottery, passes and a desk, run:\n  {}",
             layout.command(SMALL_DEMO)
         );
     }
-    drop((lock, reservation, cluster));
-    keep_running(layout).await
+    Ok(())
 }
 
 /// Says what a ledger with few members cannot do.
@@ -179,7 +223,7 @@ pub async fn keep_running(layout: Layout) -> anyhow::Result<()> {
     if std::process::id() != 1 {
         return Ok(());
     }
-    println!(
+    eprintln!(
         "\nThe nodes run as long as this container, and the commands above work inside it. Ctrl-C stops the container."
     );
     interrupted().await;
