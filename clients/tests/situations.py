@@ -32,9 +32,10 @@ class Situation:
     """A row of the table."""
 
     name: str
-    #: "code", "lottery", "applicant", "entry", "document", "get" (a name), or "overview": all that a node knows of a lottery.
+    #: "code", "lottery", "applicant", "entry", "document", "get" (a name), "past" (a version of a name), or "overview":
+    #: all that a node knows of a lottery.
     question: str
-    #: What is asked about: an id, and for an applicant also the serial, for a name the name.
+    #: What is asked about: an id, and for an applicant also the serial, for a name the name, and the version.
     about: tuple[Any, ...]
     #: The values by their paths in JSON. `*` in a path stands for each element of a list.
     facts: Facts
@@ -427,6 +428,8 @@ class RegisterSituations(LedgerTest):
         python.record("author-register", office, MEMBERS, author=NOTARY)
         for value in ("valid", "withdrawn"):
             cls.ledger.put("licence-17", value, key, public=True)
+        cls.ledger.put("licence-18", "valid", key, public=True)
+        cls.ledger.delete("licence-18", key, reason="expired")
         python.record("author-revoke", {"author": key.public_key}, MEMBERS, author=NOTARY)
         replaced = next(entry for entry in cls.ledger.entries() if entry["entry_kind"] == "transaction")
         receipt = {
@@ -436,7 +439,11 @@ class RegisterSituations(LedgerTest):
             "writes.*.is_public": [True],
         }
         revoked = {"author_revoked": True, "version": 2, "text": "withdrawn", "position": 0, "approver": None}
+        deleted = {"state": "deleted", "version": 2, "value": None, "text": None, "reason": "expired"}
+        past = {"kind": "kv-past", "periods.*.version": [0, 1, 2], "periods.*.state": ["absent", "present", "present"]}
         cls.table = [
             Situation("receipt of a replaced value", "entry", (replaced["entry_id"],), receipt),
             Situation("value of a revoked author", "get", (key.public_key, "licence-17"), revoked),
+            Situation("deleted name", "get", (key.public_key, "licence-18"), deleted),
+            Situation("first version", "past", (key.public_key, "licence-17", 1), past),
         ]

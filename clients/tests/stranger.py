@@ -229,7 +229,9 @@ class Stranger:
             # One namespace after the other, because values name keys of later ones.
             named = ({"namespace": name, "key": key} for name, parts in namespaces() for key in self.keys(parts))
         elif {"author", "name"} <= {field.name for field in fields}:
-            named = ({"author": author, "name": name} for author in self.ids("author") for name in GUESSED_NAMES)
+            # A past value needs a version or a time.
+            question = {"version": 1} if method.name == "GetPastValue" else {}
+            named = ({"author": author, "name": name, **question} for author in self.ids("author") for name in GUESSED_NAMES)
         else:
             named = ({field.name: value} for field in fields for value in self.candidates(field))
         for values in itertools.chain([{}], named):
@@ -265,8 +267,8 @@ class Stranger:
             return range(self.size)
         if field.name == "min_tree_size":
             return [self.size]
-        # For a version that no other follows, a node says that it may be behind.
-        return [] if field.name.endswith("_ms") or field.name == "from_version" else range(3)
+        # For a version that no other follows, or a page that does not exist, a node says that it may be behind.
+        return [] if field.name.endswith("_ms") or field.name in ("from_version", "before_page") else range(3)
 
     def candidates(self, field: Field) -> list:
         if field.name == "entry":
@@ -307,7 +309,7 @@ class Stranger:
             "^chain id": lambda: self.ids("chain_id", "genesis_hash"),
             "^authority": lambda: self.ids("authority"),
             "^order id|^lottery id": lambda: self.ids("subject"),
-            "^public key": lambda: self.ids("author"),
+            "^public key|^id": lambda: self.ids("author"),
             "^nonce": lambda: self.ids("nonce", length=16),
             r"\(96\)": lambda: self.ids(length=96),
         }.items():

@@ -84,8 +84,16 @@ def caveats(answer: Facts) -> list[str]:
 def prove(ledger: cairn.Ledger, row: Situation) -> cairn.Proof:
     if row.question == "get":
         return ledger.get(*row.about, allow_revoked=True)
+    if row.question == "past":
+        return ledger.get(*row.about[:2], version=row.about[2], allow_revoked=True)
     proof: cairn.Proof = getattr(ledger, "receipt" if row.question == "entry" else row.question)(*row.about)
     return proof
+
+
+def javascript_question(row: Situation) -> list[object]:
+    if row.question == "past":
+        return ["online", "get", [*row.about[:2], {"version": row.about[2]}]]
+    return ["online", row.question, row.about]
 
 
 def marked(page: str) -> dict[str, list[str]]:
@@ -159,7 +167,7 @@ class Comparisons:
         self.compare_each(self.proven, lambda row: cairn.verify(self.files[row.name], self.chain_id).facts)
 
     def test_javascript(self) -> None:
-        online = [["online", row.question, row.about] for row in self.proven]
+        online = [javascript_question(row) for row in self.proven]
         files = [["file", str(self.files[row.name])] for row in self.proven]
         answers = self.ask_javascript(online + files)
         self.compare(self.proven * 2, answers)
@@ -375,8 +383,21 @@ class RegisterAnswers(Comparisons, RegisterSituations):
     def test_a_receipt_begins_its_caveats_with_later_versions(self) -> None:
         self.assertEqual(caveats(self.reference["receipt of a replaced value"])[0], "later-versions")
 
+    def test_every_front_end_gives_the_same_answer_for_a_past_time(self) -> None:
+        (row,) = self.rows("past")
+        author, name, _ = row.about
+        absent, first, _ = self.reference[row.name]["periods"]
+        for at_ms, state in [(absent["until_ms"], "absent"), (first["from_ms"] - 1, "uncertain")]:
+            answers = [
+                self.ledger.get(author, name, at=at_ms, allow_revoked=True).facts,
+                cairn.verify(self.files[row.name], self.chain_id, now_ms=at_ms).facts,
+                *self.ask_javascript([["online", "get", [author, name, {"at": at_ms}]]]),
+                self.ask_http(f"kv/{author}/past?name={name}&at_ms={at_ms}"),
+            ]
+            self.assertEqual([(answer.get("state"), answer.get("text")) for answer in answers], [(state, None)] * 4)
+
     def test_python_reads_a_revoked_authors_values_only_on_request(self) -> None:
-        (row,) = self.rows("get")
+        row = self.rows("get")[0]
         for read in (self.ledger.get, self.ledger.history, self.ledger.list_values):
             with self.assertRaisesRegex(cairn.Refused, "allow_revoked=True") as refused:
                 read(*row.about)
@@ -384,7 +405,7 @@ class RegisterAnswers(Comparisons, RegisterSituations):
             self.assertTrue(read(*row.about, allow_revoked=True).author_revoked)
 
     def test_javascript_reads_a_revoked_authors_values_only_on_request(self) -> None:
-        (row,) = self.rows("get")
+        row = self.rows("get")[0]
         author, name = row.about
         for options, key, expected in [({}, "cause", "AUTHOR_REVOKED"), ({"allowRevoked": True}, "author_revoked", True)]:
             questions = [
@@ -396,6 +417,7 @@ class RegisterAnswers(Comparisons, RegisterSituations):
 
     def test_http(self) -> None:
         self.compare_each(self.rows("get"), lambda row: self.ask_http("kv/{}?name={}".format(*row.about)))
+        self.compare_each(self.rows("past"), lambda row: self.ask_http("kv/{}/past?name={}&version={}".format(*row.about)))
         (row,) = self.rows("entry")
         entry = self.ask_http(f"entries/{row.about[0]}")["entry"]
         leaf = entry["leaf_index"]
@@ -415,8 +437,9 @@ class RegisterAnswers(Comparisons, RegisterSituations):
 
     def test_command(self) -> None:
         command = self.asked_command
-        self.compare_each(self.table, lambda row: command("proof verify --allow-revoked", self.files[row.name]))
-        self.compare_each(self.rows("get"), lambda row: command("kv get --allow-revoked --author", *row.about))
+        self.compare_each(self.table, lambda row: command("proof verify --allow-revoked", self.files[row.name], codes=(0, 3)))
+        self.compare_each(self.rows("get"), lambda row: command("kv get --allow-revoked --author", *row.about, codes=(0, 3)))
+        self.compare_each(self.rows("past"), lambda row: command("kv get --allow-revoked --author {} {} --version {}".format(*row.about)))
         # It asks for the latest version, so it knows more than a receipt.
         known = command("entry get", *self.rows("entry")[0].about)["transaction"]
         self.assertEqual((known["standing"], known["latest_version"], known["author_revoked"]), ("replaced", 2, True))

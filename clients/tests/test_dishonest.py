@@ -29,6 +29,11 @@ NOT_WALKED = {
     "follow": "it calls `entries`",
     **dict.fromkeys(("put", "put_many", "get", "history", "list_values"), "the command `kv` uses the same functions"),
     **dict.fromkeys(("transaction", "draft_transaction", "watch"), "the command `kv` uses the same functions"),
+    **dict.fromkeys(("delete", "find_author"), "the command `kv` uses the same functions"),
+    **dict.fromkeys(("get_many", "list_pages"), "it sends the requests of `list_values`"),
+    "cover": "`size` asks the same",
+    "author_entries": "the command `proof get` uses the same function",
+    **dict.fromkeys(("send_draft", "inbox", "sign_draft"), "the command `inbox` uses the same functions"),
 }
 WALKED = {"check", "submit", "record", "status", "receipt", "document", "value", "entries", "size", "trust_file"}
 
@@ -85,7 +90,7 @@ class Dishonest(LedgerTest):
                 raise AssertionError(f"{lie} in {rpc}: {error!r}") from error
 
     def test_every_method_has_its_true_result_and_no_honest_node_is_named(self) -> None:
-        self.assertEqual({name for name in vars(cairn.Ledger) if name[0] != "_"}, WALKED | set(NOT_WALKED))
+        self.assertEqual({name for name in dir(cairn.Ledger) if name[0] != "_"}, WALKED | set(NOT_WALKED))
         warnings = logging.handlers.BufferingHandler(10_000)
         logging.getLogger("cairn").addHandler(warnings)
         self.work("", "")

@@ -6,13 +6,16 @@ import shutil
 import sqlite3
 import subprocess
 import sys
+import tempfile
 import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing
+from contextlib import closing, contextmanager
+from types import SimpleNamespace
+from unittest.mock import patch
 
 import cairn
-from support import NODE_MODULES, PATIENCE_S, PROGRAMS, ROOT, LedgerTest
+from support import NODE_MODULES, PATIENCE_S, PROGRAMS, ROOT, LedgerTest, LimitedTest
 
 GUIDE = (ROOT / "docs/develop/clients.md").read_text(encoding="utf-8")
 REGISTERS = (ROOT / "docs/develop/registers.md").read_text(encoding="utf-8")
@@ -149,13 +152,24 @@ class Guide(LedgerTest):
         (self.folder / "node_modules").symlink_to(NODE_MODULES)
         self.assertEqual(self.run_program("node", "shops.mjs", key.public_key), "shop/1 valid valid\nshop/2 revoked revoked\n")
 
+    def test_an_approval_through_the_inbox(self) -> None:
+        ledger, key = self.connect(), cairn.Key.create(self.folder / "laboratory.key")
+        notary, approver, *members = (cairn.Key.read(self.key(name)) for name in ("author-1", "health", "author-2", "author-3"))
+        laboratory = {"public_key": key.public_key, "name": "Laboratory", "role": "registrar", "approver": approver.public_key}
+        ledger.record("author-register", laboratory, notary, approvers=members)
+        known = {"cairn": cairn, "ledger": ledger, "key": key, "approver_key": approver, "laboratory": key.public_key}
+        exec(printed("python", "draft = ") + printed("python", "for waiting in"), known)  # noqa: S102
+        self.assertEqual(ledger.get(ledger.find_author("Laboratory"), "batch/7").text, "passed")
+
     def test_a_service_shuts_down_cleanly(self) -> None:
         (self.folder / "service.py").write_text(printed("python", "import signal\n"))
+        (self.folder / "tasks.py").write_text(printed("python", "import asyncio\n"))
         (self.folder / "service.mjs").write_text(printed("js", "// service.mjs"))
         (self.folder / "node_modules").symlink_to(NODE_MODULES)
         office = cairn.Key.read(self.key("author-4")).public_key
         environment = {**os.environ, "CAIRN_NODE": ",".join(self.nodes), "CAIRN_CHAIN_ID": self.chain_id}
-        for command in [(sys.executable, "service.py", office), ("node", "service.mjs", office)]:
+        services = [(sys.executable, "service.py"), (sys.executable, "tasks.py"), ("node", "service.mjs")]
+        for command in ([*service, office] for service in services):
             service = subprocess.Popen(command, cwd=self.folder, env=environment, stdout=subprocess.PIPE, text=True)
             self.addCleanup(service.kill)
             self.assertEqual(service.stdout.readline(), "current\n")
@@ -199,6 +213,21 @@ class Guide(LedgerTest):
             (self.folder / "next.draft").replace(self.folder / "permit.draft")
             script = printed("sh", "entry=")
             self.assertRegex(self.run_program("sh", "-c", f"exec 2>&1\n{script}\ntrue"), f"(?s){expected}")
+
+
+class Fixture(LimitedTest):
+    def test_the_pytest_fixtures_give_a_test_its_own_ledger(self) -> None:
+        """The machine may have no pytest, so this test does what pytest would."""
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        pytest = SimpleNamespace(fixture=lambda function=None, **_: function or (lambda function: function))
+        program: dict = {}
+        with patch.dict(sys.modules, pytest=pytest), patch.dict(os.environ, PATH=f"{PROGRAMS}:{os.environ['PATH']}"):
+            exec(printed("python", "# conftest.py") + printed("python", "# test_licences.py"), program)  # noqa: S102
+            directories = SimpleNamespace(mktemp=lambda _: folder.name)
+            with contextmanager(program["testnet"])(directories) as testnet, contextmanager(program["ledger"])(testnet) as ledger:
+                program["test_a_licence_is_issued"](ledger, program["key"](testnet))
+        self.assertFalse(os.path.exists(testnet["genesis"]))
 
 
 class Distributions(unittest.TestCase):

@@ -141,6 +141,13 @@ class Http(HttpTest):
             "BatchGetOwnBodies": ("values/own", {"public_key": UNKNOWN}),
             "GetValue": (f"kv/{self.authority}?name=licence%2017", None),
             "ListVersions": (f"kv/{self.authority}/versions?name=licence%2017", None),
+            "GetPastValue": (f"kv/{self.authority}/past?name=licence%2017&version=1", None),
+            "ListPublicNames": ("names/public", {"author": self.authority, "prefix": "licence"}),
+            "ListAuthorEntries": (f"authors/{self.authority}/entries", None),
+            "GetLotteryRecord": (f"lotteries/{lottery}/record", None),
+            "SendMessage": ("inbox", {}),
+            "ListMessages": ("inbox/ids", {}),
+            "GetMessage": ("inbox/message", {}),
             "CheckEntry": ("entries/check", {"entry": signed}),
             "GetApplicantProof": (f"lotteries/{lottery}/applicants/0", None),
             "GetBlock": (f"blocks/{self.document.height}", None),
@@ -166,6 +173,7 @@ class Http(HttpTest):
         }
         # The lottery has no applicants and is not drawn.
         errors = {"GetApplicantProof": "SERIAL_NOT_FOUND", "ListResults": "NOT_DRAWN", "BatchGetOwnBodies": "SIGNER_UNKNOWN"}
+        errors |= dict.fromkeys(("SendMessage", "ListMessages", "GetMessage"), "FIELD_INVALID")
         description = self.ask("GET", "openapi.json").fields
         schemas = description["components"]["schemas"]
         described = {
@@ -203,6 +211,8 @@ class Http(HttpTest):
             (f"codes/{CODE}", "receipt", {"namespace": "code", "key": CODE}),
             (f"codes/{UNKNOWN}", "receipt", {"key": UNKNOWN, "value": None}),
             (f"authorities/{self.authority}/orders", "log", {"key": self.authority}),
+            (f"kv/{self.authority}/past?name=licence%2017&version=1", "proof", {"kind": "kv-past", "name": "licence 17"}),
+            (f"authors/{self.authority}/entries", "proof", {"kind": "author-entries", "author": self.authority}),
         ]:
             with self.subTest(address):
                 answer = self.ask("GET", address, accept="text/plain")

@@ -398,7 +398,8 @@ class NewestEdition(Scene):
 
     def test_every_public_method_has_answered(self) -> None:
         # These answer only requests that a registered author has signed.
-        signed = {("gRPC", name) for name in ("SendMessage", "ListMessages", "GetMessage")} | {("HTTP", "BatchGetOwnBodies")}
+        signed = {(protocol, name) for protocol in ("gRPC", "HTTP") for name in ("SendMessage", "ListMessages", "GetMessage")}
+        signed.add(("HTTP", "BatchGetOwnBodies"))
         self.assertEqual(self.stranger.unanswered(), signed, "give the stranger what these methods need")
         self.assertLessEqual({"GetHistory", "BatchGetOwnBodies"}, self.stranger.denied)
         of_people = {"code", "order", "appeal", "appeal of", "order counter", "mandate", "lottery", "place", "kv"}

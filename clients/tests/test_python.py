@@ -14,7 +14,7 @@ import threading
 import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
-from datetime import datetime
+from datetime import datetime, timezone
 from typing import Any
 
 import cairn
@@ -117,6 +117,100 @@ class Package(LedgerTest):
         for writes in ([], [end], [("old", "valid")], [cairn.Write("a", "b", public="false")]):
             self.assertRaises(cairn.Usage, ledger.transaction, writes, key)
 
+    def assert_no_value(self, found: cairn.NamedValue | cairn.PastValue | cairn.Value, cause: str) -> None:
+        for attribute in ("value", "text"):
+            with self.assertRaises(cairn.Refused) as refused:
+                getattr(found, attribute)
+            self.assertEqual(refused.exception.cause, cause)
+
+    def test_a_deleted_name_has_no_value_and_keeps_its_versions(self) -> None:
+        ledger, key = self.ledger, cairn.Key.read(self.key("shop"))
+        office = key.public_key
+        ledger.put_many({"a": "valid", "b": "valid", "c": "valid"}, key, public=True)
+        for is_new in (True, False):
+            deleted = ledger.delete("a", key, reason="expired", if_version=1, idempotency_key="case 1")
+            self.assertEqual((deleted.version, deleted.is_new), (2, is_new))
+        with self.assertRaises(cairn.Refused) as refused:
+            ledger.delete("never", key)
+        self.assertEqual((refused.exception.reason, refused.exception.names), ("NAME_ABSENT", ("never",)))
+
+        writes = [cairn.Delete("b"), cairn.Write("d", "valid", public=True)]
+        with self.assertRaises(cairn.Refused) as refused:
+            ledger.transaction(writes, key, require={"a": 0, "c": 1})
+        self.assertEqual((refused.exception.reason, refused.exception.names), ("VERSION_CONFLICT", ("a",)))
+        written = ledger.transaction(writes, key, require={"never": 0, "c": 1})
+        self.assertEqual({name: version.version for name, version in written.items()}, {"b": 2, "d": 1})
+
+        values = ledger.get_many(office, ["a", "c", "never"]).values
+        self.assertEqual([(values[name].version, values[name].text) for name in ("c", "never")], [(1, "valid"), (0, None)])
+        for found in (values["a"], ledger.get(office, "a"), ledger.get(office, "a", version=2)):
+            self.assertEqual((found.state, found.version, found.reason), ("deleted", 2, "expired"))
+            self.assert_no_value(found, "VALUE_DELETED")
+        listing = ledger.list_values(office)
+        self.assertEqual((list(listing.values), listing.deleted), (["c", "d"], 2))
+
+        acts = cairn.verify(ledger.author_entries(office).file, self.chain_id)["entries"]
+        self.assertEqual([act["entry_id"] for act in acts[1:]], [deleted.entry_id, written["b"].entry_id])
+        earlier = ledger.author_entries(office, until=acts[-1]["timestamp_ms"])["entries"]
+        self.assertEqual(earlier, [act for act in acts if act["timestamp_ms"] < acts[-1]["timestamp_ms"]])
+
+    def test_a_past_value_is_returned_only_for_a_time_at_which_it_certainly_held(self) -> None:
+        ledger, office = self.ledger, self.notary.public_key
+        for value in ("valid", "revoked"):
+            ledger.put("past", value, self.notary, public=True)
+        file = ledger.get(office, "past", version=1).file
+        absent, first, _ = cairn.verify(file, self.chain_id)["periods"]
+        self.assertIsNone(ledger.get(office, "past", at=absent["until_ms"]).value)
+        self.assertIsNone(cairn.verify(file, self.chain_id, now_ms=absent["until_ms"]).value)
+        self.assertEqual(ledger.get(office, "past", version=1).text, "valid")
+        self.settle()
+        self.assertEqual(ledger.get(office, "past", at=datetime.now(timezone.utc)).text, "revoked")
+        changing = ledger.get(office, "past", at=first["from_ms"] - 1)
+        self.assertEqual((changing.state, next(iter(changing)).text), ("uncertain", "valid"))
+        for unsure in (changing, cairn.verify(file, self.chain_id)):
+            self.assert_no_value(unsure, "VALUE_UNCERTAIN")
+            self.assertRaises(cairn.Refused, getattr, unsure, "version")
+        with self.assertRaises(cairn.NotFound) as raised:
+            ledger.get(office, "past", version=3)
+        self.assertEqual(raised.exception.cause, "VERSION_NOT_FOUND")
+
+    def test_an_author_is_found_by_its_name_unless_another_has_the_same(self) -> None:
+        first = self.new_author("Water Board")
+        self.assertEqual(self.ledger.find_author("water board"), first.public_key)
+        with self.assertRaisesRegex(cairn.NotFound, "Water Board"):
+            self.ledger.find_author("Water Bord")
+        second = self.new_author("Water board")
+        with self.assertRaisesRegex(cairn.CairnError, f"(?s){first.public_key}.*{second.public_key}") as raised:
+            self.ledger.find_author("Water Board")
+        self.assertEqual(raised.exception.cause, "AUTHOR_AMBIGUOUS")
+
+    def test_a_draft_goes_from_signer_to_signer_through_the_inbox(self) -> None:
+        ledger = self.ledger
+        second, third = (cairn.Key.read(self.key(f"author-{member}")) for member in (2, 3))
+
+        def registration(name: str) -> cairn.Entry:
+            fields = {"public_key": cairn.Key.create(self.folder / name).public_key, "name": name, "role": "registrar"}
+            draft = ledger.sign("author-register", fields, self.notary)
+            ledger.send_draft(draft, self.notary)
+            return draft
+
+        draft, withdrawn = registration("Harbour Office"), registration("Mistake")
+        self.run_program("cairn", "inbox", "withdraw", withdrawn.entry_id, "--key", self.key())
+        for call, key in [(ledger.send_draft, self.notary), (ledger.sign_draft, second)]:
+            with self.assertRaisesRegex(cairn.Refused, "DRAFT_WITHDRAWN"):
+                call(withdrawn, key)
+        (waiting,) = ledger.inbox(second)
+        sender = (self.notary.public_key, "Lakeside Notary Office")
+        self.assertEqual((waiting.entry_id, waiting.sender, waiting.sender_name), (draft.entry_id, *sender))
+        shared = ledger.sign_draft(waiting.entry, second)
+        self.assertEqual((shared.is_recorded, shared.leaf_index, len(shared.awaited)), (False, None, 1))
+        (waiting,) = ledger.inbox(third)
+        recorded = ledger.sign_draft(waiting.entry, third)
+        self.assertEqual(recorded, cairn.SignedDraft(draft.entry_id, True, ledger.status(draft.entry_id).leaf_index, []))
+        self.settle()
+        ledger.send_draft(draft, self.notary)
+        self.assertEqual((ledger.sign_draft(waiting.entry, third), ledger.inbox(second)), (recorded, []))
+
     def test_the_writes_of_an_author_with_an_approver_need_a_draft_that_the_approver_signs(self) -> None:
         ledger, approver = self.ledger, self.new_author("Quality Manager")
         key = self.new_author("Laboratory", approver=approver.public_key)
@@ -135,6 +229,14 @@ class Package(LedgerTest):
         self.assertEqual([version.approved_by for version in proof], [approver.public_key])
         self.assertEqual(ledger.list_values(key.public_key).approver, approver.public_key)
         self.assertIsNone(ledger.draft_transaction(writes, key, idempotency_key="batch 7"))
+
+        ledger.send_draft(ledger.draft_transaction([cairn.Delete("batch/7", "recalled")], key, require={"batch/8": 0}), key)
+        (waiting,) = ledger.inbox(approver)
+        (write,), (condition,) = waiting.entry.fields["writes"], waiting.entry.fields["body"]["conditions"]
+        self.assertEqual((write["name"], write["is_deletion"], write["reason"]), ("batch/7", True, "recalled"))
+        self.assertEqual(condition, {"name_hash": cairn.hash_name(waiting.sender, "batch/8"), "version": 0})
+        self.assertTrue(ledger.sign_draft(waiting.entry, approver).is_recorded)
+        self.assertEqual(ledger.get(key.public_key, "batch/7", own_key=key).reason, "recalled")
 
     def test_a_watch_resumes_and_follows_a_key_change_and_an_erasure_as_the_log_does(self) -> None:
         ledger, key = self.ledger, self.new_author("Watched Office")
@@ -207,7 +309,14 @@ class Package(LedgerTest):
         listing = ledger.list_values(office, "shop/")
         values = {name: (one.version, one.text) for name, one in listing.values.items()}
         self.assertEqual(values, {"shop/1": (2, "revoked"), "shop/2": (1, "valid")})
-        self.assertEqual((listing.withheld, listing.rests_on, len(listing.indexes) > 1), (1, "two-indexes", True))
+        self.assertEqual((listing.withheld, listing.rests_on, listing.proven_from_leaf), (1, "log", 0))
+        pages = ledger.list_pages(office, "shop/")
+        self.assertEqual(next(pages), listing.values)
+        with self.assertRaisesRegex(cairn.Usage, "not complete"):
+            _ = pages.summary
+        self.assertEqual((list(pages), pages.summary.withheld, pages.summary.rests_on), ([], 1, "log"))
+        narrow = ledger.list_values(office, "shop/", allow_incomplete=True)
+        self.assertEqual((narrow.values, narrow.rests_on), (listing.values, "one-index"))
         self.settle()
         alone = cairn.connect(self.nodes[:1], self.chain_id)
         own = alone.list_values(office, own_key=key)
@@ -393,6 +502,10 @@ class Package(LedgerTest):
             "must be 64 hex digits, not 62": lambda: ledger.code(NOTHING[2:]),
             "must be hex digits": lambda: ledger.value("evidence", "a permit"),
             "must be 0 or more": lambda: ledger.applicant(NOTHING, -1),
+            "needs a time zone": lambda: ledger.get(NOTHING, "a", at=datetime.now()),
+            "in milliseconds since 1970": lambda: ledger.get(NOTHING, "a", at=time.time()),
+            "either at or version": lambda: ledger.get(NOTHING, "a", at=1, version=1),
+            "must be a list": lambda: ledger.get_many(NOTHING, "licence/1"),
             "this is no signed entry": lambda: cairn.Entry(b"{}"),
             "without the salt": lambda: cairn.verify(b"", self.chain_id, identity="somebody"),
         }.items():

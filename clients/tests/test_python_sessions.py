@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import contextlib
 import itertools
 import json
@@ -15,6 +16,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import cairn
+import cairn.aio
 from servers import Proxy
 from support import PATIENCE_S, ROOT, LedgerTest, attempts
 
@@ -53,11 +55,12 @@ class SessionTest(LedgerTest):
             lambda: ledger.get(self.office, "licence/1").text,
             lambda: ledger.history(self.office, "licence/1").text,
             lambda: ledger.list_values(self.office).values["licence/1"].text,
+            lambda: ledger.get_many(self.office, ["licence/1"]).values["licence/1"].text,
             lambda: ledger.document(ABSENT).value,
         ]
 
     def assert_reads(self, ledger: cairn.Ledger) -> None:
-        self.assertEqual([read() for read in self.reads(ledger)], ["valid", "valid", "valid", None])
+        self.assertEqual([read() for read in self.reads(ledger)], ["valid"] * 4 + [None])
 
     def assert_final(self, call: Callable[[], Any], cause: str, message: str = "") -> None:
         with self.assertRaisesRegex(cairn.CairnError, message) as raised:
@@ -89,6 +92,69 @@ class Sessions(SessionTest):
         for count in map(str, range(10)):
             writer.put("counter", count, key, public=True)
             self.assertEqual([reader.get(key.public_key, "counter").text for reader in readers], [count] * 3)
+
+    def test_a_local_session_covers_the_write_of_another_session(self) -> None:
+        key = cairn.Key.read(self.key("shop"))
+        writer = cairn.connect(self.nodes[:1], self.chain_id)
+        reader = cairn.connect(self.nodes[-1:], self.chain_id, local=True)
+        with ThreadPoolExecutor() as pool:
+
+            def read_after(leaf_index: int) -> str | None:
+                reader.cover(leaf_index)
+                return reader.get(key.public_key, "covered").text
+
+            # The reader learns the leaf before the write exists, so only waiting gives it the value.
+            text = pool.submit(read_after, writer.size())
+            writer.put("covered", "valid", key, public=True)
+            self.assertEqual(text.result(), "valid")
+
+    def test_asyncio_has_every_method(self) -> None:
+        key = cairn.Key.read(self.key("station"))
+
+        async def work() -> None:
+            async with await cairn.aio.connect(self.nodes, self.chain_id) as ledger:
+                self.assertEqual([name for name in dir(cairn.Ledger) if name[0] != "_" and not hasattr(ledger, name)], [])
+                written = await asyncio.gather(*(ledger.put(name, "valid", key, public=True) for name in "ab"))
+                pages = ledger.list_pages(key.public_key)
+                self.assertEqual([name async for page in pages for name in page], ["a", "b"])
+                self.assertEqual(pages.summary.rests_on, "log")
+                logged = [entry["entry_id"] async for entry in ledger.entries()]
+                self.assertCountEqual(logged[-2:], [version.entry_id for version in written])
+                async with ledger.list_pages(key.public_key) as unfinished:
+                    await unfinished.__anext__()
+                with self.assertRaisesRegex(cairn.CairnError, "closed"):
+                    await unfinished.__anext__()
+            with self.assertRaisesRegex(cairn.CairnError, "SESSION_CLOSED"):
+                await ledger.size()
+
+        asyncio.run(work())
+
+    def test_asyncio_ends_a_cancelled_call_and_a_cancelled_watch_loses_nothing(self) -> None:
+        key = cairn.Key.read(self.key("health"))
+
+        async def cancel_a_call() -> None:
+            blocking, hang, is_waiting = self.hanging()
+            hang()
+            with blocking:
+                put = asyncio.ensure_future(cairn.aio.Ledger(blocking).put("hanging", "valid", key, public=True))
+                self.assertTrue(await asyncio.to_thread(is_waiting.wait, PATIENCE_S))
+                put.cancel()
+                # The task ends only with its thread, and the session has no timeout.
+                await asyncio.wait([put], timeout=PATIENCE_S)
+                self.assertTrue(put.cancelled())
+
+        async def cancel_a_watch() -> None:
+            async with await cairn.aio.connect(self.nodes, self.chain_id) as ledger:
+                follower = ledger.follow(await ledger.size(), pause=0.01)
+                with self.assertRaises(asyncio.TimeoutError):
+                    await asyncio.wait_for(follower.__anext__(), 0.2)
+                written = await ledger.put("followed", "valid", key, public=True)
+                self.assertEqual((await follower.__anext__())["entry_id"], written.entry_id)
+                asyncio.get_running_loop().call_later(0.2, follower.close)
+                self.assertEqual([entry async for entry in follower], [])
+
+        asyncio.run(cancel_a_watch())
+        asyncio.run(cancel_a_call())
 
     def test_only_a_member_serves_registers_and_the_absence_of_a_document(self) -> None:
         (replica,) = set(self.awaited) - set(self.nodes)

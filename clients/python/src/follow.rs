@@ -8,12 +8,11 @@ use cairn_client::failure::Failure;
 use cairn_client::kv::{self, WatchOptions};
 use cairn_client::session::Session;
 use cairn_json::log::{self, LogReader, MapKey};
-use cairn_ledger::entry::Signer;
 use cairn_ledger::verify::VerifiedValue;
 use pyo3::prelude::*;
 
 use crate::closer::Closer;
-use crate::kv::Search;
+use crate::listing::Search;
 use crate::offline::id;
 use crate::runtime::UNLIMITED;
 
@@ -44,11 +43,10 @@ impl Watch {
         closer: Closer,
     ) -> PyResult<Watch> {
         let author = id(py, "the author's id", &search.author)?;
-        let own_key = search.own_key.map(|key| key.get().0.clone());
         let mut options = WatchOptions::default();
+        options.own_key = search.shared_key();
         options.prefix = search.prefix;
         options.cursor = cursor;
-        options.own_key = own_key.map(|key| Arc::new(key) as Arc<dyn Signer>);
         options.allow_revoked = search.allow_revoked;
         options.without_index = search.without_index;
         options.trust_one_index = search.trust_one_index;

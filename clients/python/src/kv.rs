@@ -1,40 +1,37 @@
-//! Values under names: putting, proving and listing them.
+//! Values under names: writing, deleting and proving them.
 
 use cairn_client::kv::{
-    self, Call, Goal, ListOptions, Mode, Put, PutOptions, ReadOptions, Report, Write,
+    self, Call, DeleteOptions, Goal, Mode, Put, PutOptions, Question, ReadOptions, Report, Write,
 };
-use cairn_client::progress::Progress;
 use cairn_client::session::Session;
-use cairn_json::kv::{ListedValue, ListingSummary};
+use cairn_json::kv::ValuesFacts;
 use cairn_json::write;
+use cairn_ledger::apps::kv::decide::add_conditions;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::Signer;
+use cairn_ledger::hash::Hash;
 use cairn_ledger::verify;
 use pyo3::prelude::*;
 use pyo3::types::PyTuple;
 
 use crate::key::Key;
 use crate::offline::id;
-use crate::runtime::{UNLIMITED, WriteCall, log_warning, raised, wait};
+use crate::runtime::{WriteCall, raised, usage, wait};
 
-/// A name, its value, whether that is public, and the version that it expects.
-pub type Value = (String, Vec<u8>, bool, Option<u64>);
-
-/// Passes warnings to the logger.
-struct Warnings;
-
-impl Progress for Warnings {
-    fn at(&self, _: u64, _: u64) {}
-
-    fn note(&self, text: &str) {
-        log_warning(text);
-    }
+/// One write of a call. The last field is the version that the write expects.
+#[derive(FromPyObject)]
+enum Row {
+    /// A name, its value, and whether that is public.
+    Value(String, Vec<u8>, bool, Option<u64>),
+    /// A name, and the reason for its deletion.
+    Deletion(String, String, Option<u64>),
 }
 
-/// What a put does: the fields of `_Put` in `ledger.py`.
+/// What a put does: the fields of `_Put` in `_registers.py`.
 #[derive(FromPyObject)]
 pub struct PutRequest {
-    values: Vec<Value>,
+    rows: Vec<Row>,
+    conditions: Vec<(String, u64)>,
     mode: String,
     idempotency_key: Option<String>,
     allow_confusable: bool,
@@ -83,7 +80,8 @@ fn run(
     options.allow_confusable = request.allow_confusable;
     options.allow_guessable = request.allow_guessable;
     options.allow_unerasable = request.allow_unerasable;
-    let writes = writes(request.values);
+    let mut writes = Vec::from_iter(request.rows.into_iter().map(Write::from));
+    add_conditions(&mut writes, request.conditions).map_err(|why| usage(py, &why))?;
     // A long list has the timeout once for each thousand values.
     let timeout = (session.timeout()).saturating_mul(1 + (writes.len() / 1_000) as u32);
     let call = WriteCall::new(session, options.idempotency_key);
@@ -99,82 +97,103 @@ fn run(
     Err(error)
 }
 
-fn writes(values: Vec<Value>) -> Vec<Write> {
-    let write = |(name, value, is_public, if_version): Value| {
-        Write::from(Put {
-            name,
-            value: value.into(),
-            is_public,
-            if_version,
-        })
-    };
-    values.into_iter().map(write).collect()
+impl From<Row> for Write {
+    fn from(row: Row) -> Write {
+        match row {
+            Row::Value(name, value, is_public, if_version) => Write::from(Put {
+                name,
+                value: value.into(),
+                is_public,
+                if_version,
+            }),
+            Row::Deletion(name, reason, if_version) => Write::deletion(name, reason, if_version),
+        }
+    }
 }
 
+/// The arguments of a deletion: the name, the reason, the expected version and the idempotency key.
+pub type Deletion = (String, String, Option<u64>, Option<String>);
+
+/// Deletes a name, and returns the version of the deletion as JSON.
+pub fn delete(
+    py: Python<'_>,
+    session: &Session,
+    deletion: Deletion,
+    author: &Key,
+) -> PyResult<String> {
+    let (name, reason, if_version, idempotency_key) = deletion;
+    let mut options = DeleteOptions::default();
+    options.reason = &reason;
+    options.if_version = if_version;
+    options.idempotency_key = idempotency_key.as_deref();
+    let call = WriteCall::new(session, idempotency_key.as_deref());
+    let work = kv::delete(&call.session, &name, &author.0, options);
+    Ok(write::text(&call.wait(py, session.timeout(), work)?))
+}
+
+/// Whose register is read, and how: the fields of `_Read` in `_registers.py`.
+#[derive(FromPyObject)]
+pub struct Read {
+    author: String,
+    own_key: Option<Py<Key>>,
+    allow_revoked: bool,
+}
+
+impl Read {
+    fn author(&self, py: Python<'_>) -> PyResult<Hash> {
+        id(py, "the author's id", &self.author)
+    }
+
+    fn options(&self) -> ReadOptions<'_> {
+        let own_key = self.own_key.as_ref();
+        let mut options = ReadOptions::default();
+        options.allow_revoked = self.allow_revoked;
+        options.own_key = own_key.map(|key| &key.get().0 as &dyn Signer);
+        options
+    }
+}
+
+/// The proof of the latest version of a name, or of all versions: its file, and its facts as JSON.
 pub fn prove(
     py: Python<'_>,
     session: &Session,
-    author: &str,
+    read: &Read,
     name: &str,
     is_history: bool,
-    own_key: Option<&Key>,
-    allow_revoked: bool,
 ) -> PyResult<(Vec<u8>, String)> {
-    let (author, mut options) = (id(py, "the author's id", author)?, ReadOptions::default());
+    let author = read.author(py)?;
+    let mut options = read.options();
     options.with_history = is_history;
-    options.allow_revoked = allow_revoked;
-    options.own_key = own_key.map(|key| &key.0 as &dyn Signer);
-    let proven = wait(
-        py,
-        session.timeout(),
-        kv::read(session, &author, name, options),
-    )?;
+    let work = kv::read(session, &author, name, options);
+    let proven = wait(py, session.timeout(), work)?;
     let facts = proven.facts(session).to_string();
     Ok((verify::write_file(&proven.file).to_vec(), facts))
 }
 
-/// The arguments of a listing or a watch: the fields of `_Search` in `ledger.py`.
-#[derive(FromPyObject)]
-pub struct Search {
-    pub author: String,
-    pub prefix: String,
-    pub own_key: Option<Py<Key>>,
-    pub allow_revoked: bool,
-    pub without_index: bool,
-    pub trust_one_index: bool,
+/// The proof of a past version of a name: its file, and its facts as JSON.
+pub fn prove_past(
+    py: Python<'_>,
+    session: &Session,
+    read: &Read,
+    name: &str,
+    question: Question,
+) -> PyResult<(Vec<u8>, String)> {
+    let author = read.author(py)?;
+    let work = kv::past(session, &author, name, question, read.options());
+    let proven = wait(py, session.timeout(), work)?;
+    let facts = proven.facts(session).to_string();
+    Ok((verify::write_file(&proven.file).to_vec(), facts))
 }
 
-pub fn list(py: Python<'_>, session: &Session, search: &Search) -> PyResult<Listing> {
-    let author = id(py, "the author's id", &search.author)?;
-    let own_key = search.own_key.as_ref();
-    let mut options = ListOptions::default();
-    options.prefix = &search.prefix;
-    options.own_key = own_key.map(|key| &key.get().0 as &dyn Signer);
-    options.allow_revoked = search.allow_revoked;
-    options.without_index = search.without_index;
-    options.trust_one_index = search.trust_one_index;
-    let listing = wait(
-        py,
-        UNLIMITED,
-        kv::list(session, &author, options, &Warnings),
-    )?;
-    Ok(Listing(listing))
-}
-
-/// An author's present values.
-#[pyclass(module = "cairn._cairn")]
-pub struct Listing(kv::Listing);
-
-#[pymethods]
-impl Listing {
-    /// The listing without its values, as JSON.
-    fn summary(&self) -> String {
-        write::text(&ListingSummary::of(&self.0))
-    }
-
-    /// Removes the first value, and returns it as JSON. All at once would need much more memory.
-    fn take_value(&mut self) -> Option<String> {
-        let (name, latest) = self.0.values.pop_first()?;
-        Some(write::text(&ListedValue::of(name, &latest)))
-    }
+/// The latest versions of several names under one certificate, as JSON.
+pub fn get_many(
+    py: Python<'_>,
+    session: &Session,
+    read: &Read,
+    names: &[String],
+) -> PyResult<String> {
+    let author = read.author(py)?;
+    let work = kv::get_many(session, &author, names, read.options());
+    let versions = wait(py, session.timeout(), work)?;
+    Ok(write::text(&ValuesFacts::of(&versions)))
 }

@@ -2,13 +2,17 @@
 
 use std::sync::Arc;
 
+use cairn_audit::namesakes;
 use cairn_client::failed_nodes::FailedNodes;
 use cairn_client::failure::Failure;
 use cairn_client::ids::EntryKey;
+use cairn_client::kv::Question;
 use cairn_client::settings::{Settings, Tls};
 use cairn_client::single::FormOptions;
 use cairn_client::submit::entry_id;
-use cairn_client::{drafts, keyed, proofs, session, single, trust};
+use cairn_client::{author_entries, drafts, keyed, proofs, session, single, trust};
+use cairn_json::author_entries::AuthorEntriesFacts;
+use cairn_json::proof::Facts;
 use cairn_json::{pass, write};
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry::Signer;
@@ -19,14 +23,15 @@ use pyo3::prelude::*;
 use crate::closer::Closer;
 use crate::follow::{PageReader, Watch};
 use crate::key::Key;
-use crate::kv;
+use crate::listing::{self, Listing, Pages, Search};
 use crate::offline::{decoded, dictionary, id};
 use crate::runtime::{UNLIMITED, WriteCall, log_warning, pass_error, raised, seconds, usage, wait};
+use crate::{inbox, kv};
 
 /// The kind of an entry, its fields as JSON, whether it is public, and whether it may erase what is in use.
 type Form = (String, String, Option<bool>, bool);
 
-/// The arguments of `connect`: the fields of `_Options` in `ledger.py`.
+/// The arguments of `connect`: the fields of `_Options` in `_connection.py`.
 #[derive(FromPyObject)]
 struct Options {
     nodes: Vec<String>,
@@ -261,37 +266,116 @@ impl Session {
     fn watch(
         &self,
         py: Python<'_>,
-        search: kv::Search,
+        search: Search,
         cursor: Option<String>,
         closer: &Closer,
     ) -> PyResult<Watch> {
         Watch::open(py, &self.session, search, cursor, closer.clone())
     }
 
+    /// Deletes a name.
+    fn delete(&self, py: Python<'_>, deletion: kv::Deletion, author: &Key) -> PyResult<String> {
+        kv::delete(py, &self.session, deletion, author)
+    }
+
     /// The verified proof of the latest version under a name, or of all.
     fn prove_name(
         &self,
         py: Python<'_>,
-        author: &str,
+        read: kv::Read,
         name: &str,
         is_history: bool,
-        own_key: Option<&Key>,
-        allow_revoked: bool,
     ) -> PyResult<(Vec<u8>, String)> {
-        kv::prove(
-            py,
-            &self.session,
-            author,
-            name,
-            is_history,
-            own_key,
-            allow_revoked,
-        )
+        kv::prove(py, &self.session, &read, name, is_history)
+    }
+
+    /// The verified proof of the version that a name had at a time.
+    fn prove_time(
+        &self,
+        py: Python<'_>,
+        read: kv::Read,
+        name: &str,
+        at_ms: u64,
+    ) -> PyResult<(Vec<u8>, String)> {
+        kv::prove_past(py, &self.session, &read, name, Question::Time(at_ms))
+    }
+
+    /// The verified proof of one version of a name.
+    fn prove_version(
+        &self,
+        py: Python<'_>,
+        read: kv::Read,
+        name: &str,
+        version: u64,
+    ) -> PyResult<(Vec<u8>, String)> {
+        kv::prove_past(py, &self.session, &read, name, Question::Version(version))
+    }
+
+    /// The latest versions of several names.
+    fn get_many(&self, py: Python<'_>, read: kv::Read, names: Vec<String>) -> PyResult<String> {
+        kv::get_many(py, &self.session, &read, &names)
     }
 
     /// An author's present values.
-    fn list_values(&self, py: Python<'_>, search: kv::Search) -> PyResult<kv::Listing> {
-        kv::list(py, &self.session, &search)
+    fn list_values(
+        &self,
+        py: Python<'_>,
+        search: Search,
+        allow_incomplete: bool,
+    ) -> PyResult<Listing> {
+        listing::list(py, &self.session, &search, allow_incomplete)
+    }
+
+    /// An author's present values, page by page.
+    fn list_pages(
+        &self,
+        py: Python<'_>,
+        search: Search,
+        allow_incomplete: bool,
+    ) -> PyResult<Pages> {
+        Pages::open(py, &self.session, search, allow_incomplete)
+    }
+
+    /// Makes all later reads cover this leaf.
+    fn cover(&self, py: Python<'_>, leaf_index: u64) -> PyResult<()> {
+        self.wait(py, self.session.cover(leaf_index))
+    }
+
+    /// The id of the author with this name.
+    fn find_author(&self, py: Python<'_>, name: &str) -> PyResult<String> {
+        let author = wait(py, UNLIMITED, namesakes::find(&self.session, name))?;
+        Ok(author.to_string())
+    }
+
+    /// The verified proof of all entries that an author has signed or approved in a period.
+    fn prove_author_entries(
+        &self,
+        py: Python<'_>,
+        author: &str,
+        from_ms: u64,
+        to_ms: Option<u64>,
+    ) -> PyResult<(Vec<u8>, String)> {
+        let author = id(py, "the author's id", author)?;
+        let work = author_entries::prove(&self.session, &author, from_ms, to_ms);
+        let (file, verified) = wait(py, UNLIMITED, work)?;
+        let facts = Facts::AuthorEntries(AuthorEntriesFacts::of(&verified));
+        let facts = facts.on_ledger(&self.session.chain);
+        Ok(proof_pair(proofs::Proof { file, facts }))
+    }
+
+    /// Sends a draft to those who must sign it.
+    fn send_draft(&self, py: Python<'_>, entry: &[u8], key: &Key) -> PyResult<()> {
+        inbox::send(py, &self.session, entry, key)
+    }
+
+    /// The drafts that wait in an author's inbox.
+    fn inbox(&self, py: Python<'_>, key: &Key) -> PyResult<Vec<inbox::Waiting>> {
+        inbox::waiting(py, &self.session, key)
+    }
+
+    /// Approves a draft, and records it or shares the approval.
+    fn sign_draft(&self, py: Python<'_>, entry: &[u8], key: &Key) -> PyResult<inbox::Outcome> {
+        inbox::sign(py, &self.session, entry, key)
     }
 
     /// The number of entries under the newest certificate.

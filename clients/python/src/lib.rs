@@ -1,19 +1,21 @@
 //! The native part of the Python client library `cairn-ledger`.
 //!
-//! It forwards calls to `cairn-client` and `cairn-json`. Results are JSON text or bytes; the public types are in
-//! `clients/python/python/cairn`.
+//! It forwards calls to `cairn-client`, `cairn-admin`, `cairn-audit` and `cairn-json`. Results are JSON text or bytes;
+//! the public types are in `clients/python/python/cairn`.
 //!
-//! - What Python calls: `ledger` (a session with nodes), `kv` (registers), `follow` (readers of the log and of a
-//!   register), `offline` (offline functions), `passes`, `key`, `closer` (ends a read that waits).
+//! - What Python calls: `ledger` (a session with nodes), `kv` (registers), `listing`, `inbox`, `follow` (readers of
+//!   the log and of a register), `offline` (offline functions), `passes`, `key`, `closer` (ends a read that waits).
 //! - Below them: `runtime` runs asynchronous calls, and turns failures into exceptions.
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
 mod closer;
 mod follow;
+mod inbox;
 mod key;
 mod kv;
 mod ledger;
+mod listing;
 mod offline;
 mod passes;
 mod runtime;
@@ -30,13 +32,16 @@ mod _cairn {
     #[pymodule_export]
     use crate::key::Key;
     #[pymodule_export]
-    use crate::kv::Listing;
-    #[pymodule_export]
     use crate::ledger::Session;
     #[pymodule_export]
+    use crate::listing::{Listing, Pages};
+    #[pymodule_export]
     use crate::offline::{
-        approve, hash_bytes, hash_file, read_entry, save_draft, save_proof, show_entry, verify,
+        approve, hash_bytes, hash_file, hash_name, read_entry, save_draft, save_proof, show_entry,
+        verify,
     };
     #[pymodule_export]
     use crate::passes::{Gate, make_pass};
+    #[pymodule_export]
+    use crate::runtime::Interrupter;
 }

@@ -8,7 +8,7 @@ use cairn_client::ids::parse_hash;
 use cairn_client::result_kind::{ResultKind, expect_replaceable};
 use cairn_client::{drafts, private_file, proofs};
 use cairn_json::{proof, write};
-use cairn_ledger::apps::kv::recorded;
+use cairn_ledger::apps::kv::{name_hash, recorded};
 use cairn_ledger::apps::lottery::check::Opening;
 use cairn_ledger::data::admission;
 use cairn_ledger::encoding::canonical;
@@ -76,6 +76,13 @@ pub fn verify(
 #[pyfunction]
 pub fn hash_bytes(document: &[u8]) -> String {
     hash::plain(document).to_string()
+}
+
+/// The hash under which an author's register has a name.
+#[pyfunction]
+pub fn hash_name(py: Python<'_>, author: &str, name: &str) -> PyResult<String> {
+    let author = id(py, "the author's id", author)?;
+    Ok(name_hash(&author.0, name).to_string())
 }
 
 /// BLAKE3 of a file of any size.

@@ -1,15 +1,21 @@
 //! Runs calls of the asynchronous client for Python, and turns failures into exceptions.
 
+use std::cell::RefCell;
 use std::path::Path;
 use std::pin::pin;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use cairn_client::cause::{Cause, Intent};
+use cairn_client::cause_key::{SESSION_CLOSED, VERSION_NOT_FOUND};
 use cairn_client::failure::{Failure, FailureKind};
+use cairn_client::outbox::Outbox as _;
+use cairn_client::progress::Progress;
 use cairn_client::remedy::Remedy;
 use cairn_client::session::{SentEntries, Session};
 use cairn_json::pass::PassError;
+use cairn_proto::v1;
 use pyo3::call::PyCallArgs;
 use pyo3::exceptions::{PyOSError, PyRuntimeError};
 use pyo3::prelude::*;
@@ -29,6 +35,36 @@ const GRACE: Duration = Duration::from_millis(200);
 
 /// The runtime, with the process that started its threads.
 static RUNTIME: Mutex<Option<(u32, &'static Runtime)>> = Mutex::new(None);
+
+thread_local! {
+    /// While this flag is set, the calls of this thread end, as Ctrl-C ends those of the main thread.
+    static INTERRUPT: RefCell<Arc<AtomicBool>> = RefCell::default();
+}
+
+/// Ends the calls of one function from another thread. That is how asyncio cancels a call.
+#[pyclass(frozen, module = "cairn._cairn")]
+#[derive(Default)]
+pub struct Interrupter(Arc<AtomicBool>);
+
+#[pymethods]
+impl Interrupter {
+    #[new]
+    fn new() -> Interrupter {
+        Interrupter::default()
+    }
+
+    /// Calls a function in this thread. After an interruption, the function's calls fail as in a closed session.
+    fn run<'py>(&self, function: &Bound<'py, PyAny>) -> PyResult<Bound<'py, PyAny>> {
+        let outer = INTERRUPT.replace(self.0.clone());
+        let result = function.call0();
+        INTERRUPT.set(outer);
+        result
+    }
+
+    fn interrupt(&self) {
+        self.0.store(true, Ordering::SeqCst);
+    }
+}
 
 /// The runtime of this process. Servers fork, and threads do not survive that.
 fn runtime() -> PyResult<&'static Runtime> {
@@ -77,6 +113,13 @@ impl WriteCall {
         }
     }
 
+    /// A call that shares a draft. If it is interrupted, others may have the draft, and can record it.
+    pub fn with_draft(session: &Session, draft: &v1::SignedEntry) -> Result<WriteCall, Failure> {
+        let call = WriteCall::new(session, None);
+        call.sent.keep(draft)?;
+        Ok(call)
+    }
+
     /// Like [`wait`]. If the limit ends a submission, the exception has the ids of its entries.
     pub fn wait<T: Send>(
         &self,
@@ -105,6 +148,10 @@ fn finish<T: Send>(
     let began = Instant::now();
     let mut work = pin!(work);
     loop {
+        if INTERRUPT.with_borrow(|flag| flag.load(Ordering::SeqCst)) {
+            let failure = Failure::failed("the call was cancelled");
+            return Ok(Err(failure.with_key(SESSION_CLOSED)));
+        }
         let turn = py.detach(|| {
             runtime.block_on(async { tokio::time::timeout(POLL_INTERVAL, work.as_mut()).await })
         });
@@ -138,11 +185,23 @@ pub fn log_warning(text: &str) {
     });
 }
 
+/// Passes the warnings of a long job to the logger.
+pub struct Warnings;
+
+impl Progress for Warnings {
+    fn at(&self, _: u64, _: u64) {}
+
+    fn note(&self, text: &str) {
+        log_warning(text);
+    }
+}
+
 /// The exception of a failure, from `cairn.errors`.
 pub fn raised(py: Python<'_>, failure: &Failure) -> PyErr {
     let (class, reason) = match (failure.kind(), failure.cause()) {
         // The same write can succeed in the next hour.
         _ if failure.cause_key() == ALLOWANCE_SPENT => ("Unknown", ALLOWANCE_SPENT),
+        _ if failure.cause_key() == VERSION_NOT_FOUND => ("NotFound", VERSION_NOT_FOUND),
         (FailureKind::Unknown, _) => ("Unknown", ""),
         (FailureKind::Refused, _) => ("Refused", failure.refused_for().unwrap_or_default()),
         // The only answer of a node that has this kind.

@@ -28,15 +28,34 @@ class ActFacts(TypedDict):
     """The number of health codes that the act concerns."""
 
 
-class Acts(TypedDict):
-    """The acts in a verified response."""
+class ActsPeriod(TypedDict):
+    """A period of ledger time, in milliseconds since 1970."""
 
-    total: int
-    """The number of acts in the authority's log."""
-    is_complete: bool
-    """Whether `listed` has all of them."""
-    listed: list[ActFacts]
-    """Consecutive acts."""
+    from_ms: int
+    """The start, or 0 for the beginning of the ledger."""
+    to_ms: int | None
+    """The end (exclusive). Null if the period ends with the certificate."""
+
+
+class AuthorEntryFacts(TypedDict):
+    """An entry that the author has signed or approved."""
+
+    leaf_index: int
+    """The entry's index in the log."""
+    timestamp_ms: int
+    """The timestamp of the entry's block, in milliseconds since 1970."""
+    entry_id: str
+    """The entry's id."""
+    entry_kind: str
+    """The kind of the entry, such as "transaction"."""
+    is_approval: bool
+    """Whether the author has only approved another author's entry."""
+    signed_by: str
+    """The key of the entry's own author."""
+    subject: str
+    """The subject in the entry's envelope, or empty."""
+    body_hash: str
+    """The hash of the entry's body."""
 
 
 class CodeFacts(TypedDict):
@@ -135,6 +154,8 @@ class LoggedWrite(TypedDict):
     """The position of the write in the transaction, from 0. Null if the entry is a "named-value"."""
     is_public: bool
     """Whether everybody may read the name and the value."""
+    is_deletion: bool
+    """Whether the write deletes the name. A deletion has no value."""
     name: str | None
     """The name. Null if it is withheld or erased, and in the receipt of a transaction."""
     version: int | None
@@ -143,8 +164,10 @@ class LoggedWrite(TypedDict):
     """The value in hex, if the name is shown."""
     text: str | None
     """The value as text, if it is valid UTF-8."""
-    state: Literal["present", "withheld", "erased", "not-requested"]
-    """Like the entry's `body_state`, for this value."""
+    reason: str | None
+    """The reason for a deletion, if the author gave one and the name is shown."""
+    state: Literal["present", "withheld", "erased", "deleted", "not-requested"]
+    """Like the entry's `body_state`, for this value. A deletion has no value, and its state is "deleted"."""
 
 
 class NamedValueFacts(TypedDict):
@@ -162,6 +185,41 @@ class NamedValueFacts(TypedDict):
     """The number of this version. Null without the body."""
     text: str | None
     """The value, if the body is shown and the value is valid UTF-8."""
+
+
+class NamedVersion(TypedDict):
+    """A name and its latest version."""
+
+    name: str
+    """The name."""
+    version: int
+    """The number of the latest version, or 0 if the name was never written."""
+    state: Literal["present", "withheld", "erased", "deleted", "absent", "no-author"]
+    """The state "withheld" means that the value is restricted, and that the node did not return it. The state "no-author" means that no author has this id."""
+    value: str | None
+    """The value in hex. Null unless the state is "present"."""
+    text: str | None
+    """The value as text, if it is valid UTF-8."""
+    reason: str | None
+    """Why the name was deleted. Null unless the state is "deleted", and the author's reason is shown."""
+    is_public: bool | None
+    """Whether everybody may read the value."""
+    commitment: str | None
+    """The hash of the name, the version and the value."""
+    entry_id: str | None
+    """The entry that wrote the version."""
+    leaf_index: int | None
+    """The entry's index in the log."""
+    timestamp_ms: int | None
+    """The timestamp of the entry's block, in milliseconds since 1970."""
+    position: int | None
+    """The position of the write in the transaction, from 0. Null if the entry is a "named-value"."""
+    approved_by: str | None
+    """The key with which the author's approver co-signed the entry."""
+    signed_by: str | None
+    """The key with which the author signed the entry."""
+    erased_at_leaf: int | None
+    """The leaf of the erasure, if the value is erased."""
 
 
 class NotShown(TypedDict):
@@ -191,6 +249,19 @@ class PartyFacts(TypedDict):
     """The kind of party, such as "institution" or "notary"."""
     name: str | None
     """The party's name, if it is known."""
+
+
+class PeriodFacts(TypedDict):
+    """The time during which a version certainly held, by the members' clocks. Both ends are included."""
+
+    version: int
+    """The version number, or 0 for the time before the name was written."""
+    state: Literal["present", "withheld", "erased", "deleted", "absent"]
+    """The state of that version."""
+    from_ms: int
+    """The start, in milliseconds since 1970. If it is after the end, the proof shows no time at which the version certainly held."""
+    until_ms: int | None
+    """The end. Null if a later version has replaced this one, and the proof does not show when."""
 
 
 ReplacementFacts = TypedDict(
@@ -244,12 +315,14 @@ class VersionFacts(TypedDict):
 
     version: int
     """The version number, starting at 1."""
-    state: Literal["present", "withheld", "erased"]
+    state: Literal["present", "withheld", "erased", "deleted"]
     """The state "withheld" means that the value is restricted, and that the node did not return it."""
     value: str | None
     """The value. Null unless the state is "present"."""
     text: str | None
     """The value as text, if it is valid UTF-8."""
+    reason: str | None
+    """Why the name was deleted. Null unless the state is "deleted", and the author's reason is shown."""
     is_public: bool
     """Whether everybody may read the value."""
     commitment: str
@@ -290,6 +363,8 @@ class WriteFacts(TypedDict):
     """The position of the write in the transaction, from 0. Null if the entry is a "named-value"."""
     is_public: bool
     """Whether everybody may read the name and the value."""
+    is_deletion: bool
+    """Whether the write deletes the name. A deletion has no value."""
     name: str | None
     """The name. Null if it is withheld or erased, and in the receipt of a transaction."""
     version: int | None
@@ -298,6 +373,21 @@ class WriteFacts(TypedDict):
     """The value in hex, if the name is shown."""
     text: str | None
     """The value as text, if it is valid UTF-8."""
+    reason: str | None
+    """The reason for a deletion, if the author gave one and the name is shown."""
+
+
+class Acts(TypedDict):
+    """The acts in a verified file."""
+
+    total: int
+    """The number of acts in the authority's log."""
+    is_complete: bool
+    """Whether `listed` has all of them."""
+    period: ActsPeriod | None
+    """The period whose acts are all in `listed`. Null if the file proves no period."""
+    listed: list[ActFacts]
+    """Consecutive acts. The first and the last one may be outside the period."""
 
 
 class ApplicantResult(TypedDict):
@@ -488,7 +578,40 @@ class ProvenApplicantFacts(TypedDict):
     not_shown: list[NotShown]
     """What the proof does not show."""
     acts: NotRequired[Acts]
-    """The acts of an authority, if the file is a saved response that proves the authority's log."""
+    """The acts of an authority, if the file proves the authority's log."""
+    unproven_fields: NotRequired[list[str]]
+    """If the file has saved responses, the fields that their proof does not cover."""
+
+
+class ProvenAuthorEntriesFacts(TypedDict):
+    """The facts that a proof establishes, and the ledger that they belong to."""
+
+    chain_id: str
+    """The ledger's chain id."""
+    ledger: str
+    """The ledger's name."""
+    kind: Literal["author-entries"]
+    """The kind of the proof."""
+    author: str
+    """The author's id."""
+    author_name: str
+    """The author's name."""
+    author_revoked: bool
+    """Whether the author's key is revoked now."""
+    from_ms: int
+    """The start of the covered period, in milliseconds since 1970."""
+    to_ms: int | None
+    """The end of the covered period (exclusive). Null if the list ends with the certificate."""
+    proven_from_leaf: int | None
+    """The first leaf of edition 11, if the requested period began earlier. The list does not cover earlier entries."""
+    entries: list[AuthorEntryFacts]
+    """The entries, in log order."""
+    certificate: CertificateFacts
+    """The certificate of the proof."""
+    not_shown: list[NotShown]
+    """What the proof does not show."""
+    acts: NotRequired[Acts]
+    """The acts of an authority, if the file proves the authority's log."""
     unproven_fields: NotRequired[list[str]]
     """If the file has saved responses, the fields that their proof does not cover."""
 
@@ -507,7 +630,7 @@ class ProvenCheckpointFacts(TypedDict):
     not_shown: list[NotShown]
     """What the proof does not show."""
     acts: NotRequired[Acts]
-    """The acts of an authority, if the file is a saved response that proves the authority's log."""
+    """The acts of an authority, if the file proves the authority's log."""
     unproven_fields: NotRequired[list[str]]
     """If the file has saved responses, the fields that their proof does not cover."""
 
@@ -524,7 +647,7 @@ class ProvenConsistencyFacts(TypedDict):
     extends: bool
     """Whether the log extends the log at the held checkpoint. If false, the proof shows a fork, a rollback, or a disaster recovery that dropped the held block, and the other facts are absent."""
     acts: NotRequired[Acts]
-    """The acts of an authority, if the file is a saved response that proves the authority's log."""
+    """The acts of an authority, if the file proves the authority's log."""
     certificate: NotRequired[CertificateFacts]
     """The certificate of the proof."""
     held: NotRequired[CertificateFacts]
@@ -561,7 +684,7 @@ class ProvenEntryFacts(TypedDict):
     not_shown: list[NotShown]
     """What the proof does not show."""
     acts: NotRequired[Acts]
-    """The acts of an authority, if the file is a saved response that proves the authority's log."""
+    """The acts of an authority, if the file proves the authority's log."""
     named_value: NotRequired[NamedValueFacts]
     """Present only for a "named-value"."""
     transaction: NotRequired[TransactionFacts]
@@ -592,7 +715,7 @@ class ProvenMapFacts(TypedDict):
     not_shown: list[NotShown]
     """What the proof does not show."""
     acts: NotRequired[Acts]
-    """The acts of an authority, if the file is a saved response that proves the authority's log."""
+    """The acts of an authority, if the file proves the authority's log."""
     at_ms: NotRequired[int | None]
     """The time for which `effective_status` holds."""
     attempt: NotRequired[int]
@@ -665,13 +788,15 @@ class ProvenNameFacts(TypedDict):
     name: str
     """The name."""
     version: int
-    """The number of the latest version, or 0 if the name has no value."""
-    state: Literal["present", "withheld", "erased", "absent", "no-author"]
+    """The number of the latest version, or 0 if the name was never written."""
+    state: Literal["present", "withheld", "erased", "deleted", "absent", "no-author"]
     """The state "withheld" means that the value is restricted, and that the node did not return it. The state "no-author" means that no author has this id."""
     value: str | None
     """The value in hex. Null unless the state is "present"."""
     text: str | None
     """The value as text, if it is valid UTF-8."""
+    reason: str | None
+    """Why the name was deleted. Null unless the state is "deleted", and the author's reason is shown."""
     is_public: bool | None
     """Whether everybody may read the value."""
     commitment: str | None
@@ -699,6 +824,107 @@ class ProvenNameFacts(TypedDict):
     not_shown: list[NotShown]
     """What the proof does not show."""
     acts: NotRequired[Acts]
-    """The acts of an authority, if the file is a saved response that proves the authority's log."""
+    """The acts of an authority, if the file proves the authority's log."""
     unproven_fields: NotRequired[list[str]]
     """If the file has saved responses, the fields that their proof does not cover."""
+
+
+class ProvenPastFacts(TypedDict):
+    """The facts that a proof establishes, and the ledger that they belong to."""
+
+    chain_id: str
+    """The ledger's chain id."""
+    ledger: str
+    """The ledger's name."""
+    kind: Literal["kv-past"]
+    """The kind of the proof."""
+    author: str
+    """The author's id."""
+    author_name: str | None
+    """The author's name. Null if no author has this id."""
+    author_revoked: bool
+    """Whether the author's key is revoked now. If the key was stolen, the thief may have written the value."""
+    approver: str | None
+    """The id of the approver, who is required to co-sign every version and has done so. Null if there is no approver."""
+    approver_name: str | None
+    """The approver's name."""
+    name: str
+    """The name."""
+    at_ms: int | None
+    """The time that the reader asked about, in milliseconds since 1970."""
+    requested_version: int | None
+    """The number of the version that the reader asked for."""
+    version: int
+    """The number of the version that answers the question, or 0 if there is none."""
+    state: Literal[
+        "present",
+        "withheld",
+        "erased",
+        "deleted",
+        "absent",
+        "uncertain",
+        "no-version",
+        "not-covered",
+        "no-question",
+        "no-author",
+    ]
+    """The state of the version that answers the question. "uncertain" means that the time is between the bounds of a change, or after the certificate. "no-version" means that the name has no version with the requested number, and "not-covered" that the proof is about other versions."""
+    value: str | None
+    """The value in hex. Null unless the state is "present"."""
+    text: str | None
+    """The value as text, if it is valid UTF-8."""
+    reason: str | None
+    """Why the name was deleted. Null unless the state is "deleted", and the author's reason is shown."""
+    is_public: bool | None
+    """Whether everybody may read the value."""
+    commitment: str | None
+    """The hash of the name, the version and the value."""
+    entry_id: str | None
+    """The entry that wrote the version."""
+    leaf_index: int | None
+    """The entry's index in the log."""
+    timestamp_ms: int | None
+    """The timestamp of the entry's block, in milliseconds since 1970."""
+    position: int | None
+    """The position of the write in the transaction, from 0. Null if the entry is a "named-value"."""
+    approved_by: str | None
+    """The key with which the author's approver co-signed the entry."""
+    signed_by: str | None
+    """The key with which the author signed the entry."""
+    erased_at_leaf: int | None
+    """The leaf of the erasure, if the value is erased."""
+    versions: list[VersionFacts]
+    """The version that answers the question, or the candidates of an uncertain answer, oldest first. Without a question, all versions in the proof."""
+    may_be_absent: bool
+    """Whether the answer is uncertain, and the name may not have been written yet."""
+    may_be_later: bool
+    """Whether the answer is uncertain, and a later version than the candidates may have held."""
+    periods: list[PeriodFacts]
+    """When each version in the proof certainly held, oldest first."""
+    certificate: CertificateFacts
+    """The certificate of the proof."""
+    not_shown: list[NotShown]
+    """What the proof does not show."""
+    acts: NotRequired[Acts]
+    """The acts of an authority, if the file proves the authority's log."""
+    unproven_fields: NotRequired[list[str]]
+    """If the file has saved responses, the fields that their proof does not cover."""
+
+
+class ValuesFacts(TypedDict):
+    """The latest versions of several names of one author, as they were under one certificate."""
+
+    author: str
+    """The author's id."""
+    author_name: str
+    """The author's name."""
+    author_revoked: bool
+    """Whether the author's key is revoked. If the key was stolen, the thief may have written a value."""
+    approver: str | None
+    """The id of the approver, who is required to co-sign every version. Null if there is no approver."""
+    approver_name: str | None
+    """The approver's name."""
+    values: list[NamedVersion]
+    """One item for each name, in the order of the request."""
+    certificate: CertificateFacts
+    """The certificate."""

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import time
 from collections.abc import Mapping
+from datetime import datetime, timedelta, timezone
 from os import PathLike, fspath
 from pathlib import Path
 from typing import Any, Union
@@ -13,6 +14,8 @@ from .errors import Usage
 
 #: The path of a file.
 File = Union[str, PathLike[str]]
+#: A time with a time zone, or milliseconds since 1970.
+Time = Union[datetime, int]
 
 
 def content_of(file: bytes | File) -> bytes:
@@ -41,6 +44,21 @@ def not_negative(what: str, number: int) -> int:
     if number < 0:
         raise Usage(f"{what} must be 0 or more, not {number}")
     return number
+
+
+def whole_number(what: str, number: int) -> int:
+    if isinstance(number, bool) or not isinstance(number, int) or not 0 <= number < 2**63:
+        raise Usage(f"{what} must be a whole number from 0 to 2**63 - 1, not {number!r}")
+    return number
+
+
+def milliseconds(what: str, when: Time) -> int:
+    """Refuses a float, which is probably the seconds of `time.time()`, and would select a day in 1970."""
+    if isinstance(when, datetime):
+        if when.utcoffset() is None:
+            raise Usage(f"{what} needs a time zone")
+        when = (when - datetime.fromtimestamp(0, timezone.utc)) // timedelta(milliseconds=1)
+    return whole_number(f"{what}, in milliseconds since 1970,", when)
 
 
 def time_ms(now_ms: float | None) -> int:

@@ -13,15 +13,17 @@ class ChangedVersion:
     name_hash: str
     """The hash of the author's id and the name."""
     name: str | None
-    """The name. Null unless the state is "present"."""
+    """The name. Null if it is withheld or erased."""
     version: int | None
     """The version number. Null for a restricted "named-value" whose body is missing."""
-    state: Literal["present", "withheld", "erased"]
+    state: Literal["present", "withheld", "erased", "deleted"]
     """The state "withheld" means that the value is restricted, and that the node did not return it."""
     value: bytes | None
     """The value. Null unless the state is "present"."""
     text: str | None
     """The value as text, if it is valid UTF-8."""
+    reason: str | None
+    """Why the name was deleted. Null unless the state is "deleted", and the author's reason is shown."""
     is_public: bool
     """Whether everybody may read the name and the value."""
     entry_id: str
@@ -50,10 +52,14 @@ class ListingSummary:
     """The number of other names, with any prefix, whose latest versions are restricted and were not returned."""
     erased: int
     """The number of other names, with any prefix, whose latest versions are erased."""
+    deleted: int
+    """The number of other names, with any prefix, that are deleted."""
     rests_on: Literal["two-indexes", "one-index", "log"]
-    """The evidence that no name is missing: the merged indexes of two institutions, the whole log, or the index of one institution. One index counts only if the caller trusts it, or if the ledger has no other institution."""
+    """The weakest evidence that no name is missing. "log" is a proof, by the author's log or by the whole log. The other values are the merged indexes of two institutions, and the index of one institution. One index counts only if the caller trusts it, or if the ledger has no other institution."""
     indexes: list[str]
     """The institutions whose indexes were used."""
+    proven_from_leaf: int | None
+    """The author's log proves that no name is missing that was created from this leaf on. Null before edition 11, and if the caller has chosen the whole log or an incomplete listing."""
     completeness: str
     """A sentence that explains `rests_on`."""
     latest_as_of_ms: int
@@ -110,12 +116,14 @@ class Version:
 
     version: int
     """The version number, starting at 1."""
-    state: Literal["present", "withheld", "erased"]
+    state: Literal["present", "withheld", "erased", "deleted"]
     """The state "withheld" means that the value is restricted, and that the node did not return it."""
     value: bytes | None
     """The value. Null unless the state is "present"."""
     text: str | None
     """The value as text, if it is valid UTF-8."""
+    reason: str | None
+    """Why the name was deleted. Null unless the state is "deleted", and the author's reason is shown."""
     is_public: bool
     """Whether everybody may read the value."""
     commitment: str
@@ -162,3 +170,5 @@ class Change:
     """The weakest evidence, since the watch began, that no change is missing."""
     indexes: list[str]
     """The institutions whose indexes were used."""
+    proven_from_leaf: int | None
+    """The leaf from which the author's log proves that no change is missing. Null before edition 11."""

@@ -7,21 +7,20 @@ import os
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Literal
+from typing import TYPE_CHECKING, Any
 
-from . import _cairn, _objects
-from ._cairn import Closer, Key, PageReader, Session
-from ._given import File, content_of, json_of, not_negative, value_of
-from ._objects import Change, Written
+from . import _objects
+from ._cairn import Key, PageReader
+from ._connection import _Options
+from ._given import File, Time, content_of, json_of, milliseconds, not_negative
+from ._registers import Registers
+from .entry import Entry, SignedDraft, WaitingDraft
 from .errors import Usage
-from .proof import Listing, NamedValue, Proof, listing_of
-from .register import Write, change_of, written_of
+from .proof import Proof, decoded
 from .watch import Watch
 
 if TYPE_CHECKING:
-    from typing_extensions import Self
-
-    from ._facts import LoggedEntry, ProvenApplicantFacts, ProvenEntryFacts, ProvenMapFacts
+    from ._facts import LoggedEntry, ProvenApplicantFacts, ProvenAuthorEntriesFacts, ProvenEntryFacts, ProvenMapFacts
 
 #: How many entries are read at once.
 PAGE = 500
@@ -39,8 +38,7 @@ def _status(text: str) -> Status:
 
 
 def _proof(proven: tuple[bytes, str]) -> Proof[Any]:
-    file, facts = proven
-    return Proof(file, json.loads(facts))
+    return Proof(*decoded(proven))
 
 
 def _bytes(digits: str) -> bytes:
@@ -58,150 +56,13 @@ def _id(what: str, digits: str) -> bytes:
     return content
 
 
-def _values(writes: Sequence[Write], public: bool | None) -> list[tuple[str, bytes, bool, int | None]]:
-    if not isinstance(writes, Sequence) or not writes or not all(isinstance(write, Write) for write in writes):
-        raise Usage("the writes must be a list with at least one cairn.Write")
-    values = []
-    for write in writes:
-        is_public = public if write.public is None else write.public
-        if not isinstance(is_public, bool):
-            raise Usage(f"specify who may read {write.name!r}: public must be True or False, in the write or in the call")
-        if not isinstance(write.name, str):
-            raise Usage("each name must be a text")
-        expected = None if write.if_version is None else not_negative("if_version", write.if_version)
-        values.append((write.name, value_of(write.name, write.value), is_public, expected))
-    return values
-
-
-class Entry:
-    """A signed entry that is not recorded yet. Others may have to approve it first."""
-
-    def __init__(self, content: bytes) -> None:
-        #: The canonical bytes.
-        self.content = content
-        #: The id under which the entry will be recorded.
-        self.entry_id = Session.id_of(content)
-
-    @staticmethod
-    def load(path: File) -> Entry:
-        """Reads a draft file that `cairn entry draft` or `save` wrote."""
-        return Entry(_cairn.read_entry(Path(path).read_bytes()))
-
-    def save(self, path: File) -> None:
-        """Writes a draft file, which others can approve. Only the file's owner can read a draft with restricted values."""
-        _cairn.save_draft(path, self.content)
-
-    def approve(self, key: Key, chain_id: str) -> Entry:
-        """Returns the entry with one more approval. Review `fields` before you sign an entry that somebody else wrote."""
-        return Entry(_cairn.approve(self.content, chain_id, key))
-
-    @property
-    def fields(self) -> dict[str, Any]:
-        """The content of the entry: the envelope, the body and the signatures.
-
-        `public_fields` lists the fields of `body` that everybody can read once the entry is recorded. The body of a
-        transaction has only hashes. Its names and values are in `writes`, where `is_public` says who can read each.
-        """
-        fields: dict[str, Any] = json.loads(_cairn.show_entry(self.content))
-        return fields
-
-    def __repr__(self) -> str:
-        return f"<cairn.Entry {self.entry_id}>"
-
-
-@dataclass(frozen=True)
-class _Options:
-    """The arguments of `connect`, with which a forked process connects again."""
-
-    nodes: list[str]
-    replicas: list[str]
-    chain_id: str
-    timeout: float
-    max_age: float | None
-    local: bool
-    authority: bytes | None
-    identity: tuple[bytes, bytes] | None = field(repr=False)
-
-
-@dataclass(frozen=True)
-class _Put:
-    """The arguments of a put, a list or a transaction."""
-
-    values: list[tuple[str, bytes, bool, int | None]]
-    mode: Literal["single", "list", "transaction"]
-    idempotency_key: str | None
-    allow_confusable: bool
-    allow_unerasable: bool
-    allow_guessable: bool
-
-    def __post_init__(self) -> None:
-        if not isinstance(self.idempotency_key, (str, type(None))):
-            raise Usage("idempotency_key must be a text, or None")
-
-
-@dataclass(frozen=True)
-class _Search:
-    """The arguments of a listing or a watch."""
-
-    author: str
-    prefix: str
-    own_key: Key | None
-    allow_revoked: bool
-    without_index: bool
-    trust_one_index: bool
-
-
-class Ledger:
+class Ledger(Registers):
     """A session with the nodes of one ledger. Call `connect` to create one. A `with` block closes the session at its end.
 
     If a node does not respond or is behind, the library fails over to the next node, until the timeout expires. A session
     is thread-safe. After a fork, the child process can keep using the session and its watches, which reconnect
     automatically.
     """
-
-    def __init__(self, options: _Options) -> None:
-        self.chain_id = options.chain_id
-        self._options = options
-        self._closer = Closer()
-        #: By process id, because connections do not survive a fork.
-        self._sessions = {os.getpid(): Session.connect(options, self._closer)}
-
-    @property
-    def _session(self) -> Session:
-        session = self._sessions.get(os.getpid())
-        if session is None:
-            session = self._sessions.setdefault(os.getpid(), Session.connect(self._options, self._closer))
-        if self._closer.is_closed:
-            # `close` may have run while this process was connecting.
-            session.close()
-        return session
-
-    def close(self) -> None:
-        """Closes the session. Any thread or signal handler can call this.
-
-        The session's watches end, and its other calls raise a `CairnError` with the cause "SESSION_CLOSED". If a write has
-        sent its entry, its outcome is unknown. After a fork, the parent and the child each close only their own session.
-        """
-        self._closer.close()
-        session = self._sessions.get(os.getpid())
-        if session is not None:
-            session.close()
-
-    def __enter__(self) -> Self:
-        return self
-
-    def __exit__(self, *_exception: object) -> None:
-        self.close()
-
-    @property
-    def name(self) -> str:
-        """The ledger's name."""
-        return self._session.name
-
-    @property
-    def node(self) -> str:
-        """The node that currently receives the requests."""
-        return self._session.node
 
     def __repr__(self) -> str:
         return f"<cairn.Ledger {self.chain_id}>"
@@ -257,6 +118,33 @@ class Ledger:
         """
         return _status(self._session.submit(entry.content))
 
+    def send_draft(self, entry: Entry, key: Key) -> None:
+        """Sends a signed entry through the nodes to those who must approve it. `key` is the author's key.
+
+        A retry is safe. Raises `Refused` if the draft is withdrawn or outdated, or if the rules would reject it. Node
+        operators can read the draft.
+        """
+        self._session.send_draft(entry.content, key)
+
+    def inbox(self, key: Key) -> list[WaitingDraft]:
+        """Returns the drafts that wait for signatures, and that the author with this key has sent or received.
+
+        The oldest draft comes first. The list omits drafts that are recorded, withdrawn, outdated or expired, and drafts
+        that the rules would reject.
+        """
+        drafts = [(sender, name, Entry(content)) for sender, name, content in self._session.inbox(key)]
+        return [WaitingDraft(entry.entry_id, sender, name, entry) for sender, name, entry in drafts]
+
+    def sign_draft(self, entry: Entry, key: Key) -> SignedDraft:
+        """Approves a draft. Review the entry's `fields` first, because an approval cannot be taken back.
+
+        If no other approval is missing, the call records the entry, and waits until it is certified. Otherwise it sends the
+        approval to the other signers. A retry is safe. Raises `Refused` if the draft is withdrawn or outdated, or if the
+        rules do not ask for an approval by this key.
+        """
+        leaf_index, awaited = self._session.sign_draft(entry.content, key)
+        return SignedDraft(entry.entry_id, leaf_index is not None, leaf_index, awaited)
+
     def status(self, entry_id: str) -> Status:
         """Returns the status of an entry. The state "certified" is verified, and `receipt` returns the proof."""
         return _status(self._session.status(entry_id))
@@ -265,194 +153,27 @@ class Ledger:
         """Returns the proof that an entry is recorded. `entry` is an entry id or a leaf index."""
         return _proof(self._session.prove_entry(str(entry)))
 
-    def put(
-        self,
-        name: str,
-        value: str | bytes,
-        key: Key,
-        *,
-        public: bool,
-        if_version: int | None = None,
-        idempotency_key: str | None = None,
-        allow_confusable: bool = False,
-        allow_unerasable: bool = False,
-        allow_guessable: bool = False,
-    ) -> Written:
-        """Writes a value to a name in the author's register (key-value store), and waits until the write is certified.
+    def find_author(self, name: str) -> str:
+        """Returns the id of the author with this registered name. Case, blanks and punctuation make no difference.
 
-        With `public=True`, everybody can read the name and the value, permanently. Otherwise, only the author, the author's
-        approver, auditors and node operators can read the value, and the value can be erased. Names can be guessed, so keep
-        personal data out of them.
+        Raises `NotFound` if no author has the name. If several authors have it, including revoked ones, the call raises a
+        `CairnError` with the cause "AUTHOR_AMBIGUOUS", whose message lists their ids.
 
-        For compare-and-swap, pass `if_version`: the version that the value replaces, or 0 for a new name. The call then
-        succeeds only if it writes the next version itself. Without `if_version`, nothing is recorded if the latest version
-        already has this value. Confirming that takes up to 3 s.
-
-        An `idempotency_key` identifies the request, and makes the call safe to repeat after `Unknown`, also from another
-        process. If an earlier call with this key has recorded the value, the repetition returns that version. Like a name,
-        the key can be guessed.
-
-        Raises `Refused` with one of these reasons:
-        - "VERSION_CONFLICT": `if_version` is not the latest version, or another writer took the next version first.
-        - "IDEMPOTENCY_KEY_USED": an earlier call has used the idempotency key for another request.
-        - "VALUE_RESTRICTED": the value is public, the latest version is restricted, and there is no `if_version`.
-        - "NAME_CONFUSABLE": the name is new, and looks like an existing name. `allow_confusable=True` creates it anyway.
-        - "NAME_GUESSABLE": the name is new and restricted, and contains an identity number, a mobile number or an email
-          address. `allow_guessable=True` creates it anyway.
-        - "LEDGER_CANNOT_ERASE": the value is restricted, and the ledger has no granters. `allow_unerasable=True` writes it
-          anyway.
+        The call reads the list of all authors. An id never changes, so look it up once and store it.
         """
-        if not isinstance(public, bool):
-            raise Usage("public must be True or False")
-        values = _values([Write(name, value, if_version)], public)
-        request = _Put(values, "single", idempotency_key, allow_confusable, allow_unerasable, allow_guessable)
-        (written,) = written_of(self._session.put(request, key))
-        return written
+        return self._session.find_author(name)
 
-    def put_many(
-        self,
-        values: Mapping[str, str | bytes],
-        key: Key,
-        *,
-        public: bool,
-        if_versions: Mapping[str, int] | None = None,
-        idempotency_key: str | None = None,
-        allow_confusable: bool = False,
-        allow_unerasable: bool = False,
-        allow_guessable: bool = False,
-    ) -> dict[str, Written]:
-        """Like `put`, but for many names. The call is not atomic.
+    def author_entries(
+        self, author: str, *, since: Time | None = None, until: Time | None = None
+    ) -> Proof[ProvenAuthorEntriesFacts]:
+        """Returns the proof of all accepted entries that an author has signed or approved. Requires edition 11.
 
-        If some names conflict, the other values are still recorded, and the error's `names` lists the names that were not
-        written. A name that already has its value gets no new version, even if it is in `if_versions`. An outdated version
-        is a conflict, even if the value is equal.
+        `since` and `until` limit the period, which includes `since` and excludes `until`. Pass a `datetime` with a time
+        zone, or milliseconds since 1970. The proof's `entries` lists the entries, without their bodies.
         """
-        if not isinstance(values, Mapping) or not all(isinstance(name, str) for name in values):
-            raise Usage("the values must be a dictionary, and each name a text")
-        if not isinstance(public, bool):
-            raise Usage("public must be True or False")
-        expected = {name: not_negative("if_version", version) for name, version in (if_versions or {}).items()}
-        if expected.keys() - values.keys():
-            raise Usage("if_versions has a name that is not among the values")
-        puts = [(name, value_of(name, value), public, expected.get(name)) for name, value in values.items()]
-        request = _Put(puts, "list", idempotency_key, allow_confusable, allow_unerasable, allow_guessable)
-        return dict(zip(values, written_of(self._session.put(request, key))))
-
-    def transaction(
-        self,
-        writes: Sequence[Write],
-        key: Key,
-        *,
-        public: bool | None = None,
-        idempotency_key: str | None = None,
-        allow_confusable: bool = False,
-        allow_unerasable: bool = False,
-        allow_guessable: bool = False,
-    ) -> dict[str, Written]:
-        """Writes up to 1,000 names atomically, in one entry. Requires edition 10.
-
-        `public` applies to the writes that do not set `public` themselves. Pass an `idempotency_key` to make the
-        call safe to repeat after `Unknown`, as for `put`.
-
-        Raises `Refused` for the same reasons as `put`. After "VERSION_CONFLICT", the error's `names` lists all conflicting
-        names.
-        """
-        values = _values(writes, public)
-        request = _Put(values, "transaction", idempotency_key, allow_confusable, allow_unerasable, allow_guessable)
-        results = written_of(self._session.put(request, key))
-        return {write.name: written for write, written in zip(writes, results)}
-
-    def draft_transaction(
-        self,
-        writes: Sequence[Write],
-        key: Key,
-        *,
-        public: bool | None = None,
-        idempotency_key: str | None = None,
-        allow_confusable: bool = False,
-        allow_unerasable: bool = False,
-        allow_guessable: bool = False,
-    ) -> Entry | None:
-        """Like `transaction`, but returns the signed entry without submitting it. Use this if the author has an approver.
-
-        The approver calls `approve`, and then anybody can `submit` the entry. Returns None if the transaction needs no
-        entry.
-        """
-        values = _values(writes, public)
-        request = _Put(values, "transaction", idempotency_key, allow_confusable, allow_unerasable, allow_guessable)
-        content = self._session.draft_transaction(request, key)
-        return None if content is None else Entry(content)
-
-    def get(self, author: str, name: str, *, own_key: Key | None = None, allow_revoked: bool = False) -> NamedValue:
-        """Returns the proof of the latest version of a name, or the proof that the name has no value.
-
-        `author` is an author's id, or any of the author's keys.
-
-        To read your own restricted values, pass your current key as `own_key`. The node must use TLS, or run on this host.
-
-        If the author's key is revoked, the call raises `Refused` with the reason "AUTHOR_REVOKED", unless `allow_revoked`
-        is true.
-        """
-        return self._named(author, name, False, own_key, allow_revoked)
-
-    def history(self, author: str, name: str, *, own_key: Key | None = None, allow_revoked: bool = False) -> NamedValue:
-        """Like `get`, but also returns all earlier versions, with a proof that no version is missing."""
-        return self._named(author, name, True, own_key, allow_revoked)
-
-    def list_values(
-        self,
-        author: str,
-        prefix: str = "",
-        *,
-        own_key: Key | None = None,
-        allow_revoked: bool = False,
-        without_index: bool = False,
-        trust_one_index: bool = False,
-    ) -> Listing:
-        """Lists the latest values of the names that start with `prefix` in an author's register.
-
-        The listing's `rests_on` gives the evidence that no name is missing. By default, a listing needs the indexes of two
-        institutions, and reads the log without them. If much of the log is unread, the call raises a `CairnError` with the
-        cause "TOO_FEW_INDEXES" instead. `without_index=True` reads the whole log, however long it is.
-        `trust_one_index=True` accepts the index of a single institution, which can then omit a name unnoticed.
-        """
-        search = _Search(author, prefix, own_key, allow_revoked, without_index, trust_one_index)
-        return listing_of(self._session.list_values(search))
-
-    def watch(
-        self,
-        author: str,
-        prefix: str = "",
-        *,
-        cursor: str | None = None,
-        own_key: Key | None = None,
-        allow_revoked: bool = False,
-        without_index: bool = False,
-        trust_one_index: bool = False,
-    ) -> Watch[Change]:
-        """Yields each verified change of an author's register in log order, until it is closed. A transaction is one change.
-
-        The watch starts at the author's first write, or after the change with the specified `cursor`. Withheld and erased
-        versions do not reveal a name, so the watch delivers them regardless of `prefix`.
-
-        `without_index` and `trust_one_index` work as in `list_values`.
-
-        Raises `Unknown` if no node has a recent certificate. In that case, read from the watch again, or call `watch` with
-        the last cursor that you stored.
-        """
-        search = _Search(author, prefix, own_key, allow_revoked, without_index, trust_one_index)
-        closer = self._closer.child()
-
-        def start(cursor: str | None) -> Iterator[tuple[Change, str]]:
-            watch = self._session.watch(search, cursor, closer)
-            changes = (change_of(json.loads(change)) for change in iter(watch.next_change, None))
-            return ((change, change.cursor) for change in changes)
-
-        return Watch(closer, start, cursor)
-
-    def _named(self, author: str, name: str, is_history: bool, own_key: Key | None, allow_revoked: bool) -> NamedValue:
-        proof = _proof(self._session.prove_name(author, name, is_history, own_key, allow_revoked))
-        return NamedValue(proof.file, proof.facts)
+        from_ms = 0 if since is None else milliseconds("since", since)
+        to_ms = None if until is None else milliseconds("until", until)
+        return _proof(self._session.prove_author_entries(author, from_ms, to_ms))
 
     def code(self, code: str) -> Proof[ProvenMapFacts]:
         """Returns the proof of a health code's `effective_status`.

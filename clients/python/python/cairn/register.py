@@ -6,6 +6,7 @@ import json
 from dataclasses import dataclass
 from typing import Any
 
+from . import _cairn
 from ._objects import Change, ChangedVersion, Written
 
 
@@ -19,6 +20,25 @@ class Write:
     if_version: int | None = None
     #: Whether everybody can read the name and the value, permanently. If None, the call's `public` argument applies.
     public: bool | None = None
+
+
+@dataclass(frozen=True)
+class Delete:
+    """The deletion of a name in a transaction."""
+
+    name: str
+    #: Why the name is deleted, in at most 1,000 bytes. The reason is public if the value that it replaces is public.
+    reason: str = ""
+    #: For compare-and-swap: the version that the deletion replaces. None replaces any version.
+    if_version: int | None = None
+
+
+def hash_name(author: str, name: str) -> str:
+    """Returns the `name_hash` of a name. `author` must be the author's id, and not a later key.
+
+    A draft has only the hashes of the names in its conditions, so compare them with the hashes of the names that you expect.
+    """
+    return _cairn.hash_name(author, name)
 
 
 def change_of(facts: dict[str, Any]) -> Change:
