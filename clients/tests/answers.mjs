@@ -7,7 +7,10 @@ const connect = () => cairn.connect(undefined, undefined, { maxAgeMs: 20_000 });
 
 async function online(question, about) {
   const ledger = await connect();
-  if (question === "get") return (await ledger.get(...about, { allowRevoked: true })).facts;
+  if (question === "get") {
+    const [author, name, options] = about;
+    return (await ledger.get(author, name, { ...options, allowRevoked: true })).facts;
+  }
   return (await ledger[question === "entry" ? "receipt" : question](...about)).facts;
 }
 

@@ -1,10 +1,10 @@
 // Every question of the package through a dishonest node that is listed first, beside honest ones.
 import assert from "node:assert/strict";
 import { test } from "../../web/tests/time-limit.mjs";
-import { serve } from "./servers.mjs";
+import { between, serve } from "./servers.mjs";
 import { cairn, request } from "./package.mjs";
 
-const { hashDocument, Refused, Unknown } = cairn;
+const { hashDocument, InvalidProof, Refused, Unknown } = cairn;
 
 /** The paths that the package asks for. */
 const QUESTIONS = {
@@ -41,6 +41,16 @@ const LIES = {
   },
   stall: async () => undefined,
   endless: async ({ answer }) => void answer.writeHead(200).write("{"),
+};
+
+/** Each changes a list at the item with this index. */
+const EDITS = {
+  omits: (list, at) => list.filter((_, index) => index !== at),
+  repeats: (list, at) => [...list.slice(0, at + 1), ...list.slice(at)],
+  moves: (list, at) => {
+    const other = (at + 1) % list.length;
+    return Object.assign([...list], { [at]: list[other], [other]: list[at] });
+  },
 };
 
 export function dishonest(world) {
@@ -110,6 +120,48 @@ export function dishonest(world) {
       named().filter((node) => world.net.nodes().includes(node)),
       [],
     );
+  });
+
+  test("an only node that omits, repeats or moves a name or an entry makes a listing and a watch fail", async (t) => {
+    t.mock.method(console, "warn", () => undefined);
+    const { ledger, net } = world;
+    const [honest] = net.nodes();
+    const key = cairn.Key.create();
+    const author = key.publicKey;
+    const approvers = [2, 3, 4].map((member) => net.key(`author-${member}`));
+    await ledger.record("author-register", { public_key: author, name: "Listed Office", role: "registrar" }, net.key("author-1"), { approvers });
+    const names = ["a", "b", "c"];
+    const leaves = [];
+    for (const name of names) leaves.push((await ledger.put(name, "valid", key, { public: true })).leaf_index);
+    await net.settled();
+
+    const watchAll = async (session) => {
+      for await (const { event } of session.watch(author)) if (event === "current") return;
+    };
+    await watchAll(await cairn.connect([await between(t, honest, (answer) => answer)], net.chain));
+    for (const [name, edit] of Object.entries(EDITS)) {
+      for (const [at, leaf] of leaves.entries()) {
+        const url = await between(t, honest, (answer, path) => {
+          if (!/\/(names|leaves\/entries)$/.test(path)) return answer;
+          const { name_hashes, entries, ...others } = JSON.parse(answer);
+          if (name_hashes) return JSON.stringify({ ...others, name_hashes: edit(name_hashes, at) });
+          if (!entries) return answer;
+          const index = entries.findIndex(({ leaf_index }) => leaf_index === leaf);
+          return index < 0 ? answer : JSON.stringify({ entries: edit(entries, index) });
+        });
+        const what = `the node ${name} item ${at}`;
+        const alone = await cairn.connect([url], net.chain);
+        await assert.rejects(alone.listValues(author), InvalidProof, what);
+        await assert.rejects(watchAll(alone), InvalidProof, what);
+        const { values } = await (await cairn.connect([url, honest], net.chain)).listValues(author);
+        assert.deepEqual(values.map((value) => value.name), names, what);
+      }
+    }
+
+    const shortening = await serve(t, (question, answer) => {
+      answer.writeHead(307, { location: honest + question.url.replace("from_ms=0", `from_ms=${Date.now()}`) }).end();
+    });
+    await assert.rejects((await cairn.connect([shortening], net.chain)).authorEntries(author), { name: "InvalidProof", message: /period/ });
   });
 
   test("a bare absence of a value is no proven one", async (t) => {

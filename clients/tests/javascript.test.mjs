@@ -133,7 +133,7 @@ test("an author lists its values, and does not publish a restricted one", async 
   await net.settled();
   const shown = ({ values }) => values.map(({ name, version, text }) => `${name} ${version} ${text}`);
   const listing = await ledger.listValues(key.publicKey, { prefix: "shop/" });
-  assert.deepEqual([shown(listing), listing.withheld, listing.rests_on], [["shop/1 2 revoked", "shop/2 1 valid"], 1, "two-indexes"]);
+  assert.deepEqual([shown(listing), listing.withheld, listing.rests_on], [["shop/1 2 revoked", "shop/2 1 valid"], 1, "log"]);
   const alone = await cairn.connect([net.nodes()[0]], net.chain);
   const own = await alone.listValues(key.publicKey, { prefix: "shop/3", ownKey: key });
   assert.deepEqual([shown(own), own.withheld, own.rests_on], [["shop/3 1 suspected"], 0, "log"]);
@@ -173,6 +173,9 @@ test("a history of several pages is complete", async () => {
   const first = await (await request(`${world.net.nodes()[0]}/api/v1/kv/${key.publicKey}/versions?name=large`)).json();
   assert.ok(first.next_from_version > 0);
   assert.equal((await ledger.history(key.publicKey, "large")).versions.length, LARGE_VERSIONS);
+  // These values need several responses, too.
+  const { values } = await ledger.getMany(key.publicKey, [...Array(LARGE_VERSIONS).fill("large"), "no large"]);
+  assert.deepEqual(Array.from(values.values(), ({ version }) => version), [LARGE_VERSIONS, 0]);
 });
 
 test("a restricted value is recognised when it is put again, and never taken for absent", async () => {

@@ -1,10 +1,11 @@
-// Transactions, approvers and watches of the JavaScript package. `world` has the testnet and a connection to it.
+// Transactions, deletions, past values, approvers and watches of the JavaScript package. `world` has the testnet and a connection to it.
 import assert from "node:assert/strict";
+import { join } from "node:path";
 import { test } from "../../web/tests/time-limit.mjs";
 import { cairn } from "./package.mjs";
 import { behind, between, serve } from "./servers.mjs";
 
-const { Key, SignedEntry, Unknown, Usage } = cairn;
+const { hashName, Key, NotFound, SignedEntry, Unknown, Usage, verify } = cairn;
 const PUBLIC = { public: true };
 
 /** The changes up to the next "current", and the cursor after them. */
@@ -63,6 +64,67 @@ export function registers(world) {
     }
   });
 
+  test("a deleted name is never read as a value, and a transaction can require the versions of other names", async () => {
+    const ledger = await connect();
+    const key = await newAuthor("Permit Office");
+    const author = key.publicKey;
+    await ledger.transaction([{ name: "a", value: "valid" }, { name: "b", value: "valid" }, { name: "case", value: "open", public: false }], key, PUBLIC);
+    const deletion = await ledger.delete("a", key, { reason: "sold", ifVersion: 1 });
+    assert.deepEqual([deletion.version, deletion.is_new, (await ledger.delete("a", key)).is_new], [2, true, false]);
+    await assert.rejects(ledger.delete("c", key), { reason: "NAME_ABSENT", names: ["c"] });
+    await assert.rejects(ledger.delete("b", key, { if_version: 7 }), Usage);
+
+    const writes = [{ name: "case", delete: true, reason: "closed" }, { name: "c", value: "valid" }];
+    const requiring = (version) => ({ ...PUBLIC, require: [{ name: "b", version }, { name: "d", version: 0 }] });
+    await assert.rejects(ledger.transaction(writes, key, requiring(2)), { reason: "VERSION_CONFLICT", names: ["b"] });
+    await assert.rejects(ledger.putMany(writes.slice(1), key, requiring(1)), Usage);
+    assert.deepEqual((await ledger.transaction(writes, key, requiring(1))).map(({ version }) => version), [2, 1]);
+
+    const { values } = await ledger.getMany(author, ["a", "b", "case", "d"]);
+    const shown = Array.from(values, ([name, { state, version, reason }]) => `${name} ${state} ${version} ${reason}`);
+    assert.deepEqual(shown, ["a deleted 2 sold", "b present 1 null", "case deleted 2 null", "d absent 0 null"]);
+    assert.deepEqual([values.get("b").text, values.get("d").value], ["valid", null]);
+    for (const deleted of [values.get("a"), await ledger.get(author, "a")]) {
+      for (const property of ["value", "text"]) assert.throws(() => deleted[property], { name: "Refused", cause: "VALUE_DELETED" });
+    }
+    assert.equal((await ledger.get(author, "case", { ownKey: key })).reason, "closed");
+    const listing = await ledger.listValues(author);
+    assert.deepEqual([listing.values.map(({ name }) => name), listing.deleted], [["b", "c"], 2]);
+    const { changes } = await caughtUp(ledger.watch(author));
+    assert.deepEqual(changes[1].versions.map(({ name, state, reason }) => [name, state, reason]), [["a", "deleted", "sold"]]);
+  });
+
+  test("a past value and an author's entries are files that verify offline", async () => {
+    const ledger = await connect();
+    const key = await newAuthor("Court Registry");
+    const author = await ledger.findAuthor("court  registry");
+    assert.equal(author, key.publicKey);
+    const written = [await ledger.put("licence", "valid", key, PUBLIC), await ledger.delete("licence", key)];
+    const first = await ledger.get(author, "licence", { version: 1 });
+    assert.deepEqual([first.facts.kind, first.text], ["kv-past", "valid"]);
+    assert.equal((await ledger.get(author, "licence", { at: new Date(1_000) })).value, null);
+    assert.equal((await ledger.get(author, "licence", { at: Date.now() })).state, "deleted");
+    await assert.rejects(ledger.get(author, "licence", { version: 3 }), { name: "NotFound", cause: "VERSION_NOT_FOUND" });
+    for (const options of [{ at: "yesterday" }, { at: null }, { at: Date.now() + 60_000 }, { at: 1, version: 1 }]) {
+      await assert.rejects(ledger.get(author, "licence", options), Usage);
+    }
+    // The file shows nothing after its certificate, and without a time it has no answer.
+    for (const [nowMs, state] of [[first.latestAsOfMs + 60_000, "uncertain"], [undefined, "no-question"]]) {
+      const read = verify(first.file, ledger.chainId, undefined, nowMs);
+      assert.equal(read.state, state);
+      for (const property of ["value", "text", "version"]) assert.throws(() => read[property], { name: "Refused", cause: "VALUE_UNCERTAIN" });
+    }
+
+    const { entries } = verify((await ledger.authorEntries(author)).file, ledger.chainId).facts;
+    assert.deepEqual(entries.map(({ entry_id }) => entry_id), written.map(({ entry_id }) => entry_id));
+    assert.deepEqual((await ledger.authorEntries(author, { until: entries[0].timestamp_ms })).facts.entries, []);
+
+    const namesake = await newAuthor("Court Registry");
+    const ambiguous = (error) => error.cause === "AUTHOR_AMBIGUOUS" && [key, namesake].every(({ publicKey }) => error.message.includes(publicKey));
+    await assert.rejects(ledger.findAuthor("Court Registry"), ambiguous);
+    await assert.rejects(ledger.findAuthor("No Registry"), NotFound);
+  });
+
   test("a list is packed into transactions, and keeps the values beside a conflict", async (t) => {
     const ledger = await connect();
     const key = await newAuthor("Large Office");
@@ -70,18 +132,30 @@ export function registers(world) {
     const items = Array.from({ length: 1_001 }, (_, at) => ({ name: `n${at}`, value: "valid", ifVersion: 0 }));
     await assert.rejects(ledger.transaction(items, key, PUBLIC), { reason: "ENTRY_TOO_LARGE" });
     const start = await ledger.size();
+    const binaryReads = counter(t, /BatchGetValues$/);
     await assert.rejects(ledger.putMany(items, key, PUBLIC), { reason: "VERSION_CONFLICT", names: ["n5"] });
     const sizes = [];
     for await (const { writes } of ledger.entries(start)) sizes.push(writes.length);
-    assert.deepEqual(sizes, [1_000]);
+    assert.deepEqual([sizes, binaryReads() > 0], [[1_000], true]);
 
     await world.net.settled();
     const listing = await ledger.listValues(key.publicKey);
-    assert.deepEqual([listing.values.length, listing.rests_on], [1_001, "two-indexes"]);
-    const unknown = JSON.stringify({ code: "UNIMPLEMENTED", reason: "METHOD_UNKNOWN", message: "no such address" });
-    const { fetch } = globalThis;
-    t.mock.method(globalThis, "fetch", (url, options) => (/\/(names|leaves)$/.test(url) ? new Response(unknown, { status: 404 }) : fetch(url, options)));
-    const fromLog = await ledger.listValues(key.publicKey);
+    assert.deepEqual([listing.values.length, listing.rests_on], [1_001, "log"]);
+    // This proxy drops the headers, so gRPC-Web does not get through.
+    const proxy = await between(t, world.net.nodes()[0], (answer) => answer);
+    const pages = (await connect([proxy])).listPages(key.publicKey);
+    const paged = [];
+    for await (const values of pages) {
+      assert.throws(() => pages.summary, Usage);
+      assert.ok(values.length <= 1_000);
+      paged.push(...values.map(({ name }) => name));
+    }
+    assert.deepEqual([paged.sort(), pages.summary.rests_on], [listing.values.map(({ name }) => name), "log"]);
+    const narrow = await ledger.listValues(key.publicKey, { prefix: "n100", allowIncomplete: true });
+    assert.deepEqual([narrow.values.map(({ name }) => name), narrow.rests_on], [["n100", "n1000"], "one-index"]);
+    await assert.rejects(ledger.listValues(key.publicKey, { allowIncomplete: true, ownKey: key }), Usage);
+
+    const fromLog = await ledger.listValues(key.publicKey, { withoutIndex: true });
     assert.deepEqual([fromLog.values, fromLog.rests_on], [listing.values, "log"]);
     const { changes } = await caughtUp(ledger.watch(key.publicKey));
     assert.deepEqual(changes.map(({ versions, rests_on }) => `${versions.length} ${rests_on}`), ["1 log", "1000 log"]);
@@ -119,6 +193,50 @@ export function registers(world) {
     assert.equal((await ledger.listValues(key.publicKey)).approver_name, "Quality Manager");
     await assert.rejects(ledger.draftTransaction([{ ...writes[0], ifVersion: 0 }], key), { reason: "VERSION_CONFLICT" });
     assert.equal(await ledger.draftTransaction(writes, key, { idempotencyKey: "batch 7" }), null);
+  });
+
+  test("an approver finds a draft in the inbox, reviews all of it, and records it", async () => {
+    const ledger = await connect();
+    const approver = await newAuthor("Head of Licensing");
+    const key = await newAuthor("Licensing Clerk", { approver: approver.publicKey });
+    const record = async (writes, options) => {
+      const draft = await ledger.draftTransaction(writes, key, { ...PUBLIC, ...options });
+      await ledger.sendDraft(draft, key);
+      const [waiting, ...others] = await ledger.inbox(approver);
+      assert.deepEqual([waiting.entryId, waiting.sender, waiting.senderName, others], [draft.entryId, key.publicKey, "Licensing Clerk", []]);
+      const signed = await ledger.signDraft(waiting.entry, approver);
+      assert.deepEqual([signed.isRecorded, signed.leafIndex], [true, (await ledger.receipt(draft.entryId)).facts.leaf_index]);
+      assert.deepEqual(await ledger.signDraft(waiting.entry, approver), signed);
+      return waiting.entry.fields;
+    };
+    await record([{ name: "old", value: "valid" }]);
+    const transfer = [{ name: "old", delete: true, reason: "sold" }, { name: "new", value: "valid" }];
+    const { writes, body } = await record(transfer, { require: [{ name: "ban", version: 0 }] });
+    const shown = writes.map(({ name, is_deletion, text, reason }) => `${name} ${is_deletion} ${text} ${reason}`);
+    assert.deepEqual(shown.sort(), ["new false valid null", "old true null sold"]);
+    assert.deepEqual(body.conditions, [{ name_hash: hashName(key.publicKey, "ban"), version: 0 }]);
+  });
+
+  test("approvals meet in the inbox, and a withdrawn draft is neither offered nor signed", async () => {
+    const { net } = world;
+    const ledger = await connect();
+    const [author, ...others] = [1, 2, 3, 4].map((member) => net.key(`author-${member}`));
+    const registration = (name) => ledger.sign("author-register", { public_key: Key.create().publicKey, name, role: "registrar" }, author);
+    const withdrawn = registration("Withdrawn Office");
+    await ledger.sendDraft(withdrawn, author);
+    await net.cairn("inbox", "withdraw", withdrawn.entryId, "--key", join(net.folder, "keys", "author-1.key"));
+    await assert.rejects(ledger.signDraft(withdrawn, others[0]), { reason: "DRAFT_WITHDRAWN" });
+    await assert.rejects(ledger.sendDraft(withdrawn, author), { reason: "DRAFT_WITHDRAWN" });
+
+    const draft = registration("Shared Office");
+    await ledger.sendDraft(draft, author);
+    const first = await ledger.signDraft(draft, others[0]);
+    assert.deepEqual([first.isRecorded, first.leafIndex, first.awaited.length > 0], [false, null, true]);
+    const waiting = await ledger.inbox(others[1]);
+    assert.deepEqual(waiting.map(({ entryId, entry }) => [entryId, entry.fields.signatures.length]), [[draft.entryId, 2]]);
+    // Each signs the copy without approvals.
+    await ledger.signDraft(draft, others[1]);
+    assert.ok((await ledger.signDraft(draft, others[2])).isRecorded);
   });
 
   test("personal data in a new restricted name, and an erasure of all values, need an option", async () => {

@@ -91,21 +91,31 @@ test("beside a replica, a member serves registers and the absence of a document"
   assert.equal((await (await mixed()).document(ABSENT)).value, null);
 });
 
-test("one index counts only on request, and a short log is read instead", async () => {
+test("a session covers the write of another session, and is not spoiled by a leaf that does not exist", async (t) => {
+  const author = net.key("organiser");
+  const { leaf_index } = await (await connect()).put("covered", "valid", author, PUBLIC);
+  const reader = await connect(net.nodes().slice(-1), { local: true });
+  await reader.cover(leaf_index);
+  const fetched = t.mock.method(globalThis, "fetch");
+  assert.equal((await reader.get(author.publicKey, "covered")).text, "valid");
+  assert.ok(fetched.mock.calls.some(({ arguments: [url] }) => url.includes(`min_tree_size=${leaf_index + 1}`)));
+
+  const hasty = await net.connectWithTimeout(net.nodes(), 3_000);
+  await assert.rejects(hasty.cover(leaf_index + 1_000), { name: "Unknown", cause: "SIZE_NOT_REACHED" });
+  assert.ok((await hasty.size()) <= leaf_index + 1_000);
+});
+
+test("one node proves that a listing and a watch are complete, without the log", async (t) => {
   const alone = await connect(net.nodes().slice(0, 1));
-  const all = await connect();
-  for (const [ledger, options, restsOn] of [
-    [alone, {}, "log"],
-    [alone, { trustOneIndex: true }, "one-index"],
-    [all, {}, "two-indexes"],
-    [all, { withoutIndex: true }, "log"],
-  ]) {
-    const listing = await ledger.listValues(office, options);
-    assert.deepEqual([texts(listing), listing.rests_on], [["valid"], restsOn]);
-    const watch = ledger.watch(office, options);
-    assert.deepEqual((await catchUp(watch)).map(({ rests_on }) => rests_on), [restsOn]);
+  const fetched = t.mock.method(globalThis, "fetch");
+  for (const options of [{}, { trustOneIndex: true }]) {
+    const listing = await alone.listValues(office, options);
+    assert.deepEqual([texts(listing), listing.rests_on, listing.proven_from_leaf], [["valid"], "log", 0]);
+    const watch = alone.watch(office, options);
+    assert.deepEqual((await catchUp(watch)).map(({ rests_on, proven_from_leaf }) => [rests_on, proven_from_leaf]), [["log", 0]]);
     await watch.return();
   }
+  assert.ok(!fetched.mock.calls.some(({ arguments: [url] }) => /page_size|\/leaves$/.test(url)));
   await assert.rejects(alone.listValues(office, { trustOneIndex: "false" }), Usage);
   await assert.rejects(connect(net.nodes(), { local: "false" }), Usage);
 });
@@ -275,5 +285,15 @@ test("across the change to edition 11, no node gets an unknown field, and no ear
   await Promise.all(reads(local));
   await local.get(author.publicKey, "licence/1");
   assert.ok(localReads().length > 0);
+
+  // The earlier part still rests on the index, and the result says so.
+  await ledger.put("licence/1", "revoked", author, PUBLIC);
+  const { leaf_index } = await ledger.put("licence/3", "valid", author, PUBLIC);
+  const listing = await ledger.listValues(author.publicKey);
+  assert.deepEqual([texts(listing), listing.rests_on], [["revoked", "valid"], "one-index"]);
+  assert.ok(listing.proven_from_leaf > 0 && listing.proven_from_leaf < leaf_index);
+  const watch = ledger.watch(author.publicKey);
+  assert.deepEqual((await catchUp(watch)).map(({ versions }) => versions[0].text), ["valid", "revoked", "valid"]);
+  await watch.return();
   await old.manage("down");
 });

@@ -29,10 +29,19 @@ const [{ position }] = await ledger.transaction([{ name: "a", value: "b", ifVers
 for await (const { cursor, versions } of ledger.watch("3b6a", { prefix: "licence/", trustOneIndex: true })) {
   const change: [string, (string | null)[], number | null] = [cursor, versions.map(({ name }) => name), position];
 }
+await ledger.transaction([{ name: "a", delete: true, reason: "sold" }], Key.create(), { require: [{ name: "b", version: 0 }] });
+const isUncertain: boolean = (await ledger.get("3b6a", "licence/17", { at: new Date() })).state === "uncertain";
+const several: string | null | undefined = (await ledger.getMany("3b6a", ["a", "b"])).values.get("a")?.text;
+const pages = ledger.listPages("3b6a");
+for await (const values of pages) values.map(({ name }): string => name);
+const deleted: number = pages.summary.deleted;
+for (const { entry } of await ledger.inbox(Key.create())) await ledger.signDraft(entry, Key.create());
 const reason = (error: unknown): string => (error instanceof NotFound ? error.reason : state);
 
 // @ts-expect-error: the option has another name
 await connect("notary.example:7401", "5c0f", { timeout: 5_000 });
+// @ts-expect-error: a past value is selected in one way
+await ledger.get("3b6a", "licence/17", { at: 0, version: 1 });
 // @ts-expect-error: a document is no number
 hashDocument(17);
 `;

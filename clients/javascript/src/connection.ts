@@ -1,16 +1,18 @@
 // What the modules about registers need of a connection, and the reads that they share.
 
-import type { Fields, Key, SignedEntry } from "./entry.js";
+import type { Fields, Key, Submitted } from "./entry.js";
 import { checked, InvalidProof, NotFound, Unknown } from "./errors.js";
 import { type Checkpoint, proven } from "./log.js";
-import { type Judge, type Nodes, WRONG_ANSWER } from "./nodes.js";
+import { type Judge, type Nodes, type Question, WRONG_ANSWER } from "./nodes.js";
 import { ownBodies } from "./own.js";
-import { checkAuthor, type Known, LatestValues } from "./program.js";
+import { checkAuthor, type Known, LatestValues, valuesRequest } from "./program.js";
 import type { Proof } from "./proof.js";
 import { behind, type Recent } from "./recent.js";
 
 /** The most names that a node proves at once. @internal */
 export const BATCH = 1_000;
+/** From this number of names on, values are read over gRPC-Web. */
+const LARGE_READ = 100;
 /** The proofs of the map that are requested at once. */
 const PROOFS_IN_FLIGHT = 8;
 
@@ -25,7 +27,10 @@ export type Connection = {
   /** A local read: the newest proof of a value of the map, of any age, under a log of at least this size. */
   value(namespace: string, key: string, minTreeSize?: number): Promise<Proof>;
   receipt(entryId: string): Promise<Proof>;
-  submit(entry: SignedEntry, until: number): Promise<{ leaf_index: number }>;
+  submit(entry: Submitted, until: number): Promise<{ leaf_index: number }>;
+  /** The missing approvals of an entry. Throws `Refused` if the rules would reject it for another reason. */
+  check(entry: Submitted): Promise<string[]>;
+  status(entryId: string): Promise<{ state: string; leaf_index?: number }>;
   /** The proven id of each key's author, which never changes. */
   authorIds: Map<string, string>;
 };
@@ -103,19 +108,25 @@ export async function latestValues(connection: Connection, nameHashes: string[],
   const { known, nodes, recent } = connection;
   const { ownKey, atTreeSize, isRecent = () => true, until = nodes.deadline() } = options;
   const local = Boolean(atTreeSize) || (options.local ?? connection.local);
-  const judge: Judge<LatestValues> = async (response, more) => {
+  const digits = nameHashes.join("");
+  const judge: Judge<LatestValues> = async (response, more, { message }) => {
     const versions: Fields[] = ownKey ? JSON.parse(response).page.versions : [];
     const lacking = versions.filter((version) => version["erased"]).map((version) => version["state"]);
     const bodies = await ownBodies(known, ownKey, lacking, more);
-    const latest = await proven(known, more, () => new LatestValues(known, nameHashes, atTreeSize, response, bodies));
+    const latest = await proven(known, more, () => new LatestValues(known, digits, atTreeSize, response, message, bodies));
     // An own value that is still withheld was erased after its proof was made.
     if (satisfiesRead(known, local, latest.edition) && isRecent(latest) && !(ownKey && latest.hasWithheld)) return latest;
     latest.free();
     throw behind();
   };
-  const body = JSON.stringify({ name_hashes: nameHashes, at_tree_size: atTreeSize, ...(await consistency(connection, local, until)) });
+  const fields = await consistency(connection, local, until);
+  const question: Question = { path: "/api/v1/values", body: JSON.stringify({ name_hashes: nameHashes, at_tree_size: atTreeSize, ...fields }) };
+  if (nameHashes.length >= LARGE_READ && !ownKey) {
+    const message = checked(InvalidProof, () => valuesRequest(digits, atTreeSize ?? 0, fields.min_tree_size ?? 0, fields.local ?? false));
+    question.grpcWeb = { path: "/cairn.v1.KvService/BatchGetValues", message };
+  }
   try {
-    return await recent.newest({ path: "/api/v1/values", body }, judge, until);
+    return await recent.newest(question, judge, until);
   } catch (error) {
     if (!(error instanceof NotFound)) throw error;
     throw new Unknown(`no node proves the values or their absence: ${error.message}`, "", WRONG_ANSWER);

@@ -59,7 +59,8 @@ export class SignedEntry {
   /**
    * The content of the entry: the envelope, the body and the signatures. `public_fields` lists the fields of `body` that
    * everybody can read. The body of a transaction has only hashes. Its names and values are in `writes`, where `is_public`
-   * says who can read each.
+   * says who can read each, and `is_deletion` marks a deletion. `body.conditions` lists the versions that the transaction
+   * requires of other names. Conditions have only the hashes of the names, which `hashName` computes.
    */
   get fields(): Fields {
     return JSON.parse(program.showEntry(this.file));
@@ -71,6 +72,9 @@ export class SignedEntry {
     return new SignedEntry(checked(Usage, () => program.approve(this.file, pinned, key.secret)));
   }
 }
+
+/** What a node needs of a signed entry. @internal */
+export type Submitted = Pick<SignedEntry, "file" | "entryId">;
 
 /** The fields of a message, as in docs/spec/formats.md. */
 // biome-ignore lint/suspicious/noExplicitAny: they depend on the kind of the entry.

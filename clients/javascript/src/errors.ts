@@ -89,7 +89,7 @@ export function undecided(error: CairnError, entryIds: string[], message = error
 type ErrorClass = new (message: string, reason?: string) => CairnError;
 
 /** The classes that the WebAssembly part names, with a reason, in brackets before a message. */
-const CLASSES: Record<string, ErrorClass> = { InvalidProof, NotFound, Refused, Unknown, Usage };
+const CLASSES: Record<string, ErrorClass> = { CairnError, InvalidProof, NotFound, Refused, Unknown, Usage };
 
 /** Runs a function of the WebAssembly part, whose errors are those of a class unless they name another. */
 export function checked<T>(kind: ErrorClass, run: () => T): T {

@@ -30,6 +30,13 @@ export function time(given: number = Date.now()): number {
   return given;
 }
 
+/** A `Date` or a number, in whole milliseconds since 1970. */
+export function moment(what: string, given: Date | number): number {
+  const ms = given instanceof Date ? given.getTime() : given;
+  if (typeof ms !== "number" || !Number.isSafeInteger(Math.floor(ms)) || ms < 0) throw new Usage(`${what} must be a valid Date, or milliseconds since 1970`);
+  return Math.floor(ms);
+}
+
 /** Half of a surrogate pair would be recorded as another character. */
 export function wellFormed(what: string, given: string): string {
   if (typeof given !== "string" || /\p{Surrogate}/u.test(given)) throw new Usage(`${what} must be a string of whole characters`);

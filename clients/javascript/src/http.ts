@@ -20,9 +20,9 @@ type Pool = { busy: number; peak: number; isProbing: boolean };
 const pools = new Map<string, Pool>();
 
 /** @internal */
-export type Request = { node: string; path: string; body?: string; headers?: Record<string, string>; cache?: "no-store" };
+export type Request = { node: string; path: string; body?: string | Uint8Array; headers?: Record<string, string>; cache?: "no-store" };
 /** @internal */
-export type Received = { response: Response; text: string };
+export type Received = { response: Response; content: Uint8Array };
 
 /** The complete response, or undefined if it does not arrive in time. Throws if the connection fails, or at a close. @internal */
 export async function send(request: Request, timeoutMs: number, lifetime: Lifetime): Promise<Received | undefined> {
@@ -57,8 +57,9 @@ async function fetchWithin({ node, path, body, headers, cache }: Request, timeou
   const timer = setTimeout(() => abort.abort(), Math.min(timeoutMs, LONGEST_TIMER_MS));
   const removeListener = lifetime.onClose(() => abort.abort());
   try {
-    const response = await fetch(node + path, { method: body === undefined ? "GET" : "POST", body, headers, cache, signal: abort.signal });
-    return { response, text: await response.text() };
+    const method = body === undefined ? "GET" : "POST";
+    const response = await fetch(node + path, { method, body: body as BodyInit | undefined, headers, cache, signal: abort.signal });
+    return { response, content: new Uint8Array(await response.arrayBuffer()) };
   } catch (error) {
     lifetime.checkOpen();
     if (abort.signal.aborted) return undefined;

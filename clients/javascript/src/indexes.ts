@@ -11,10 +11,13 @@ const ATTEMPTS = 3;
 const PAUSE_MS = 100;
 /** One institution cannot hide anything from the united responses of two. */
 const ENOUGH = 2;
+/** The most leaves in a response of an index. */
+const PAGE = 1_000;
 
 /**
- * By default, a listing or a watch needs the indexes of two institutions, and reads the log without them. If much of the log
- * is unread, the call throws a `CairnError` with the cause "TOO_FEW_INDEXES" instead.
+ * From edition 11, one node proves that a listing or a watch is complete. For the part of the ledger before that edition, the
+ * call needs the indexes of two institutions, and reads the log without them. If much of the log is unread, the call throws a
+ * `CairnError` with the cause "TOO_FEW_INDEXES" instead.
  */
 export type IndexOptions = {
   /** Reads the whole log instead of the indexes, however long the log is. That proves that nothing is missing. */
@@ -22,6 +25,14 @@ export type IndexOptions = {
   /** Accepts the index of a single institution. That institution can then omit a name or a change unnoticed. */
   trustOneIndex?: boolean;
 };
+
+/** The leaves that some responses list from `start` on, in log order, and the leaf at which the search continues. @internal */
+export function unite(pages: number[][], start: number, end: number): { leaves: number[]; next: number } {
+  // A full page says nothing about later leaves.
+  const next = Math.max(start + 1, Math.min(end, ...pages.map((page) => (page[PAGE - 1] ?? end) + 1)));
+  const leaves = [...new Set(pages.flat())].filter((leaf) => leaf >= start && leaf < next);
+  return { leaves: leaves.sort((one, other) => one - other), next };
+}
 
 /** @internal */
 export class Indexes {

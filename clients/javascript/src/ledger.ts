@@ -1,24 +1,28 @@
 // Records entries, and reads what is recorded.
 
+import { authorEntries, type Period } from "./author-entries.js";
+import { findAuthor } from "./authors.js";
 import { type Connection, consistency, proveAll, satisfiesRead, withQuery } from "./connection.js";
-import { type Fields, type Key, SignedEntry } from "./entry.js";
+import { type Fields, type Key, SignedEntry, type Submitted } from "./entry.js";
 import { CairnError, checked, InvalidProof, NotFound, Refused, UNDECIDED, Unknown, Usage, undecided } from "./errors.js";
 import { type Bytes, flag, id, index, text } from "./given.js";
-import { Register } from "./kv.js";
+import { type SignedDraft, sendDraft, signDraft, type WaitingDraft, waitingDrafts } from "./inbox.js";
+import { type Past, Register } from "./kv.js";
 import { Lifetime, SESSION_CLOSED, type Signal, untilClosed } from "./lifetime.js";
-import { type Listing, type ListOptions, list } from "./listing.js";
+import { type Listing, type ListOptions, list, listPages, type Pages } from "./listing.js";
 import { type Checkpoint, certified, page } from "./log.js";
-import { type Judge, Nodes, WRONG_ANSWER } from "./nodes.js";
+import { type Judge, type More, Nodes, WRONG_ANSWER } from "./nodes.js";
 import type { Reading } from "./own.js";
 import { Known, type LogPage, loading, NextTrust, PageReader, type Wanted } from "./program.js";
-import { type Facts, type NamedValue, type Proof, verify } from "./proof.js";
-import { draftTransaction, type Item, type Putting, put, putMany, type TransactionOptions, type TransactionWrite, transaction } from "./put.js";
+import { type Facts, type NamedValue, type PastValue, type Proof, verify } from "./proof.js";
+import { type Deleting, deleteName, draftTransaction, type Item, type Putting, put, putMany, type TransactionOptions, type TransactionWrite, transaction } from "./put.js";
 import { behind, CHECKPOINT, isRenewed, Recent } from "./recent.js";
 import type * as results from "./results.js";
 import type { Written } from "./results.js";
 import { checkEarlierKeys } from "./rotation.js";
 import { completeTrust } from "./trust.js";
 import { Turns } from "./turns.js";
+import { getMany, type Values } from "./values.js";
 import { type Change, type WatchOptions, watch } from "./watch.js";
 
 /** How long a node waits for the certificate of an entry. */
@@ -202,6 +206,8 @@ export class Ledger {
       value: (namespace, key, minTreeSize) => this.#value(namespace, key, nodes.deadline(), minTreeSize),
       receipt: (entryId) => this.#receipt(entryId, nodes.deadline()),
       submit: (entry, until) => this.#submit(entry, until),
+      check: (entry) => this.#check(entry, nodes.deadline()),
+      status: (entryId) => this.#status(entryId, nodes.deadline()),
       authorIds: new Map(),
     };
     this.#register = new Register(this.#connection);
@@ -356,7 +362,7 @@ export class Ledger {
   }
 
   /** The answer of two nodes. If no two agree, the mildest one counts, and the ledger decides. */
-  async #check(entry: SignedEntry, until: number): Promise<string[]> {
+  async #check(entry: Submitted, until: number): Promise<string[]> {
     const question = { path: "/api/v1/entries/check", body: entry.file };
     const judge: Judge<DryRun> = (text) => {
       const { reason = "", detail = "", awaited } = JSON.parse(text);
@@ -381,7 +387,7 @@ export class Ledger {
     return { ...(await this.#submit(entry, until)), is_new: !SUBMITTED.includes(state) };
   }
 
-  async #submit(entry: SignedEntry, until: number): Promise<Certified> {
+  async #submit(entry: Submitted, until: number): Promise<Certified> {
     let mayBeRecorded = false;
     const onDelivery = () => {
       mayBeRecorded = true;
@@ -408,6 +414,30 @@ export class Ledger {
     }
   }
 
+  /**
+   * Sends a draft through the inbox to the authors who must sign it. `key` is that of one of its signers. Throws `Refused` if
+   * the draft is withdrawn or outdated, or if the rules would reject it. The node must use TLS, or run on this host.
+   */
+  sendDraft(entry: SignedEntry, key: Key): Promise<void> {
+    return sendDraft(this.#connection, entry, key);
+  }
+
+  /**
+   * Returns the drafts that the author with this key has sent or received, oldest first. Omits the drafts that are withdrawn,
+   * expired or submitted, and those that the rules would reject. The node must use TLS, or run on this host.
+   */
+  inbox(key: Key): Promise<WaitingDraft[]> {
+    return waitingDrafts(this.#connection, key);
+  }
+
+  /**
+   * Approves a draft. If no other approval is missing, records the entry and waits until it is certified. Otherwise sends the
+   * approval to the other signers through the inbox. Review `entry.fields` first. Fails as `sendDraft` does.
+   */
+  signDraft(entry: SignedEntry, key: Key): Promise<SignedDraft> {
+    return signDraft(this.#connection, entry, key);
+  }
+
   /** Returns the status of an entry. The library verifies the state "certified", and queries a second node for other states. */
   async status(entryId: string): Promise<Status> {
     const [asked, until] = [id("the entry's id", entryId), this.#nodes.deadline()];
@@ -431,18 +461,19 @@ export class Ledger {
   }
 
   /** Reads the status of an entry. A node that calls it certified has to prove that. */
-  #provesStatus(id: string): Judge<Status> {
+  #provesStatus(id: string): (answer: string, more: More) => Promise<Status> {
     return async (answer, more) => {
       const { status } = JSON.parse(answer);
       if (status.entry_id !== id) throw new InvalidProof("the node responded about another entry");
       if (status.state !== "certified") return status;
-      const receipt = await more({ path: `/api/v1/entries/${id}/receipt` }).catch((error) => {
+      const receipt = await more({ path: `/api/v1/entries/${id}/receipt`, prefersFile: true }).catch((error) => {
         if (error instanceof Unknown) throw error;
         throw new Unknown(`it reports that entry ${id} is certified, but does not prove it`, "", WRONG_ANSWER);
       });
-      const { facts } = await this.#proves("receipt", (facts) => facts["entry_id"] === id)(receipt, more);
-      this.#recent.cover(facts["leaf_index"]);
-      return { ...status, leaf_index: facts["leaf_index"] };
+      const file = receipt.trimStart().startsWith("{") ? String(JSON.parse(receipt).receipt) : receipt;
+      const leafIndex = checked(InvalidProof, () => this.#known.leafOf(file, id));
+      this.#recent.cover(leafIndex);
+      return { ...status, leaf_index: leafIndex };
     };
   }
 
@@ -474,29 +505,40 @@ export class Ledger {
   }
 
   /**
+   * Deletes a name, and waits until the deletion is certified. Requires edition 11. A deletion is the next version of the name,
+   * and erases nothing. Without `ifVersion`, nothing is recorded if the name is deleted already.
+   *
+   * Throws `Refused` with the reason "NAME_ABSENT" if the name was never written, and with "VERSION_CONFLICT" as `put` does.
+   */
+  delete(name: string, key: Key, options: Deleting = {}): Promise<Written> {
+    return deleteName(this.#connection, name, key, options);
+  }
+
+  /**
    * Like `put`, but for many names. The call is not atomic. If some names conflict, the other values are still recorded,
    * and the error's `names` lists the names that were not written. A name that already has its value gets no new version,
-   * even with `ifVersion`. An outdated `ifVersion` is a conflict, even if the value is equal.
+   * even with `ifVersion`. An outdated `ifVersion` is a conflict, even if the value is equal. A deleted name comes back
+   * only with `ifVersion`.
    */
   putMany(values: Item[], key: Key, options: Omit<Putting, "ifVersion">): Promise<Written[]> {
     return putMany(this.#connection, values, key, options);
   }
 
   /**
-   * Writes up to 1,000 names atomically, in one entry. Requires edition 10.
+   * Writes up to 1,000 names atomically, in one entry. Requires edition 10. From edition 11, a write can delete its name, and
+   * `require` lists the versions that other names must have. These conditions count towards the 1,000.
    *
-   * Throws `Refused` with the reason "VERSION_CONFLICT" if an `ifVersion` is not the latest version, or if another writer
-   * took the next version first. The error's `names` lists the conflicting names. Pass an `idempotencyKey` to make
-   * the call safe to repeat after `Unknown`.
+   * Throws `Refused` with the reason "VERSION_CONFLICT" if an `ifVersion` or a required version is not the latest version, or
+   * if another writer took the next version first. The error's `names` lists the conflicting names. Pass an `idempotencyKey`
+   * to make the call safe to repeat after `Unknown`.
    */
   transaction(writes: TransactionWrite[], key: Key, options: TransactionOptions = {}): Promise<Written[]> {
     return transaction(this.#connection, writes, key, options);
   }
 
   /**
-   * Like `transaction`, but returns the signed entry without submitting it. Use this if the author has an approver. The
-   * approver calls `approve`, and then anybody can `submit` the entry. Returns null if the transaction needs no
-   * entry.
+   * Like `transaction`, but returns the signed entry without submitting it. Use this if the author has an approver. Pass
+   * the entry to `sendDraft`, or hand its file to the approver. Returns null if the transaction needs no entry.
    */
   draftTransaction(writes: TransactionWrite[], key: Key, options: TransactionOptions = {}): Promise<SignedEntry | null> {
     return draftTransaction(this.#connection, writes, key, options);
@@ -506,18 +548,68 @@ export class Ledger {
    * Returns the proof of the latest version of a name, or the proof that the name has no value. `author` is an author's id,
    * or any of the author's keys.
    */
-  get(author: string, name: string, options: Reading = {}): Promise<NamedValue> {
-    return this.#register.read(author, name, { ...options, isHistory: false });
+  get(author: string, name: string, options?: Reading & { at?: undefined; version?: undefined }): Promise<NamedValue>;
+  /**
+   * Returns the proof of the version that a name had at a past time, or of the version with this number. If the time falls
+   * between the proven bounds of a change, the state is "uncertain". For a time within the last seconds, the call waits until the
+   * members have renewed the certificate. Throws `NotFound` if the name has no version with the number.
+   */
+  get(author: string, name: string, options: Reading & Past): Promise<PastValue>;
+  get(author: string, name: string, options: Reading & Partial<Past> = {}): Promise<NamedValue | PastValue> {
+    const given = { ...options };
+    const isLatest = given.at === undefined && given.version === undefined;
+    return isLatest ? this.#register.latest(author, name, given) : this.#register.past(author, name, given);
+  }
+
+  /** Returns the latest versions of 1 to 1,000 names under one certificate, so the result never has a part of a transaction. */
+  getMany(author: string, names: string[], options: Reading = {}): Promise<Values> {
+    return getMany(this.#connection, author, names, options);
   }
 
   /** Like `get`, but also returns all earlier `versions`, with a proof that no version is missing. */
   history(author: string, name: string, options: Reading = {}): Promise<NamedValue> {
-    return this.#register.read(author, name, { ...options, isHistory: true });
+    return this.#register.history(author, name, { ...options });
   }
 
   /** Lists the latest values in an author's register. The listing's `rests_on` gives the evidence that no name is missing. */
   listValues(author: string, options: ListOptions = {}): Promise<Listing> {
     return list(this.#connection, author, options);
+  }
+
+  /** Like `listValues`, but yields the values in pages, and keeps none of them. Only the end shows that no name is missing. */
+  listPages(author: string, options: ListOptions = {}): Pages {
+    return listPages(this.#connection, author, options);
+  }
+
+  /**
+   * Makes later reads of this session cover the entry at this leaf, which another process has written. Waits until a node has
+   * the certificate. If none has it in time, throws `Unknown` with the cause "SIZE_NOT_REACHED", and the session is unchanged.
+   */
+  async cover(leafIndex: number): Promise<void> {
+    index("the leaf index", leafIndex);
+    const judge: Judge<void> = async (answer, more) => {
+      if ((await certified(this.#known)(answer, more)).treeSize > leafIndex) return;
+      throw new Unknown(`its certificate does not cover leaf ${leafIndex}`, "", "SIZE_NOT_REACHED");
+    };
+    await this.#nodes.ask(CHECKPOINT, judge, this.#nodes.deadline());
+    this.#recent.cover(leafIndex);
+  }
+
+  /**
+   * Returns the id of the author with this registered name. Case, blanks and marks make no difference, and revoked authors
+   * count too. Throws `NotFound` if there is none. If several authors have the name, throws a `CairnError` with the cause
+   * "AUTHOR_AMBIGUOUS", whose message lists their ids.
+   */
+  findAuthor(name: string): Promise<string> {
+    return findAuthor(this.#connection, name);
+  }
+
+  /**
+   * Returns the proof that `facts.entries` has all accepted entries that an author has signed or approved in a period. Requires
+   * edition 11, and covers only the time from that edition on.
+   */
+  authorEntries(author: string, period: Period = {}): Promise<Proof> {
+    return authorEntries(this.#connection, author, period);
   }
 
   /**
@@ -568,8 +660,8 @@ export class Ledger {
     const fields = await consistency(this.#connection, canBeLinearizable && local, until);
     const path = withQuery(`/api/v1/map/${encodeURIComponent(namespace)}/${digits}`, fields);
     const isAsked = (facts: Facts) => facts["namespace"] === namespace && facts["key"] === digits;
-    const judge: Judge<Proof> = async (answer, more) => {
-      const proof = await this.#proves("receipt", isAsked)(answer, more);
+    const judge: Judge<Proof> = (answer) => {
+      const proof = this.#proves("receipt", isAsked)(answer);
       if (proof.treeSize < minTreeSize) throw behind();
       if (!canBeLinearizable || isRecordedDocument(proof)) return proof;
       if (!satisfiesRead(this.#known, local, this.#known.editionOf(proof.file))) throw behind();
@@ -601,7 +693,7 @@ export class Ledger {
     }
   }
 
-  #proves(field: string, isAsked: (facts: Facts) => boolean): Judge<Proof> {
+  #proves(field: string, isAsked: (facts: Facts) => boolean): (answer: string) => Proof {
     return (answer) => {
       const proof = verify(String(JSON.parse(answer)[field]), this.chainId, undefined, Date.now());
       if (!isAsked(proof.facts)) throw new InvalidProof("the node proved something else");

@@ -1,7 +1,7 @@
 // Reads checkpoints and pages of the log, and verifies them.
 
 import { checked, InvalidProof, Unknown } from "./errors.js";
-import type { Judge, Nodes, Question } from "./nodes.js";
+import type { Judge, More, Nodes } from "./nodes.js";
 import { type Known, LogPage } from "./program.js";
 
 /** How many entries are read at once. */
@@ -10,12 +10,12 @@ const PAGE = 200;
 /** A verified checkpoint, and the answer that had it. */
 export type Checkpoint = { treeSize: number; latestAsOfMs: number; answer: string };
 
-export function certified(known: Known): Judge<Checkpoint> {
+export function certified(known: Known): (answer: string, more: More) => Promise<Checkpoint> {
   return async (answer, more) => ({ ...JSON.parse(await proven(known, more, () => known.checkpoint(answer))), answer });
 }
 
 /** Runs `prove`. If it fails, the members may have changed: it is run again with those that the node proves. */
-export async function proven<T>(known: Known, more: (question: Question) => Promise<string>, prove: () => T): Promise<T> {
+export async function proven<T>(known: Known, more: More, prove: () => T): Promise<T> {
   try {
     return prove();
   } catch {
@@ -49,7 +49,7 @@ export function entriesAt(nodes: Nodes, known: Known, leaves: number[]): Promise
 }
 
 /** Verifies that a node's `listing` has the entries at these leaves. */
-async function included(known: Known, more: (question: Question) => Promise<string>, leaves: number[], listing: string): Promise<LogPage> {
+async function included(known: Known, more: More, leaves: number[], listing: string): Promise<LogPage> {
   const proofs = await more({ path: "/api/v1/inclusions", body: JSON.stringify({ leaf_indexes: leaves }) });
   return proven(known, more, () => new LogPage(known, Float64Array.from(leaves), listing, proofs));
 }

@@ -3,6 +3,7 @@
 
 import { clearTextAdvice, isPrivateUrl, nodeUrl } from "./address.js";
 import { CairnError, InvalidProof, NotFound, Outdated, Refused, Unknown, Usage } from "./errors.js";
+import { frame, GRPC_WEB, unframe } from "./grpc-web.js";
 import { type Received, send } from "./http.js";
 import type { Lifetime } from "./lifetime.js";
 import { isTemporary, mayBeRecorded } from "./program.js";
@@ -20,6 +21,7 @@ export const WRONG_ANSWER = "WRONG_ANSWER";
  * stale read, because it makes a browser send a preflight request for every new URL.
  */
 const ANY_AGE = { "cairn-max-age": "any" };
+const AS_FILE = { accept: "text/plain" };
 const FIRST_PAUSE_MS = 50;
 const LAST_PAUSE_MS = 1_000;
 /** The reason with which a replica refuses what only members serve. */
@@ -42,13 +44,25 @@ export type Question = {
   acceptsStale?: boolean;
   /** For an entry: is called after each attempt that may have left the entry with a node. */
   onDelivery?: () => void;
+  /** Is called with the headers of the response. */
+  onHeaders?: (headers: { get(name: string): string | null }) => void;
+  /** Whether the node may respond with only the proof file. Behind a proxy, the response may still be JSON. */
+  prefersFile?: boolean;
+  /** The same request for gRPC-Web, which is tried first. After any error, the node gets the request in JSON. */
+  grpcWeb?: { path: string; message: Uint8Array };
 };
 
 /** A harmless question that only members answer. */
-const FOR_MEMBERS: Question = { path: `/api/v1/entries/${"0".repeat(64)}/status` };
+export const FOR_MEMBERS: Question = { path: `/api/v1/entries/${"0".repeat(64)}/status` };
+
+/** Sends a further request to the node whose response is being judged. */
+export type More = (question: Question) => Promise<string>;
+
+/** The node that has responded. If it has used gRPC-Web, `message` is the response, and the text is empty. */
+export type Source = { node: string; message?: Uint8Array };
 
 /** Decides whether an answer is accepted. With `more`, it asks the same node for what belongs to the answer. */
-export type Judge<T> = (answer: string, more: (question: Question) => Promise<string>) => T | Promise<T>;
+export type Judge<T> = (answer: string, more: More, source: Source) => T | Promise<T>;
 
 /** An accepted answer, and the node that gave it. */
 export type Answer<T> = { node: string; value: T };
@@ -62,6 +76,8 @@ export class Nodes {
   #members = new Set<string>();
   /** The addresses at which a replica has answered. A load balancer may lead to a member next time, and then back. */
   #shownReplicas = new Set<string>();
+  /** The addresses that do not serve gRPC-Web, such as listeners for institutions and some proxies. */
+  #onlyJson = new Set<string>();
   /** When each node last ran into a timeout. */
   #silentAt = new Map<string, number>();
   /** The nodes that a warning has named. */
@@ -90,6 +106,7 @@ export class Nodes {
     nodes.#advice = this.#advice;
     nodes.#members = this.#members;
     nodes.#shownReplicas = this.#shownReplicas;
+    nodes.#onlyJson = this.#onlyJson;
     nodes.#silentAt = this.#silentAt;
     nodes.#named = this.#named;
     nodes.#at = this.#at;
@@ -228,9 +245,10 @@ export class Nodes {
 
   async #judged<T>(node: string, question: Question, judge: Judge<T>, until: number, timeFactor = 1): Promise<T> {
     const more = (question: Question) => this.#once(node, question, until, timeFactor);
-    const answer = await more(question);
+    const message = question.grpcWeb && (await this.#onceOverGrpcWeb(node, question.grpcWeb, until, timeFactor));
+    const answer = message ? "" : await more(question);
     try {
-      return await judge(answer, more);
+      return await judge(answer, more, { node, message });
     } catch (error) {
       if (error instanceof CairnError) throw error;
       throw new InvalidProof(`the response is invalid: ${error instanceof Error ? error.message : error}`);
@@ -255,19 +273,46 @@ export class Nodes {
     this.#members.add(node);
   }
 
+  /** How long to wait for one response. */
+  #patience(waitsMs: number, until: number, timeFactor: number): number {
+    // Each node gets its share of the time, so that the last one is asked, too. A single node leaves time for a new connection.
+    const share = this.#timeoutMs / Math.max(2, this.#nodes.length);
+    const most = Math.min(share, waitsMs + ANSWER_MS) * timeFactor;
+    return Math.ceil(Math.max(1, Math.min(most, until - Date.now())));
+  }
+
+  #silence(node: string): Silence {
+    this.#silentAt.set(node, Date.now());
+    return new Silence("no response in time");
+  }
+
+  /** The message of the response, or undefined if the call has failed. The request in JSON then gets the reason. */
+  async #onceOverGrpcWeb(node: string, { path, message }: { path: string; message: Uint8Array }, until: number, timeFactor: number): Promise<Uint8Array | undefined> {
+    if (this.#onlyJson.has(node)) return undefined;
+    await this.#requireMember(node, until, timeFactor);
+    const request = { node, path, body: frame(message), headers: { "content-type": GRPC_WEB } };
+    let received: Received | undefined;
+    try {
+      received = await send(request, this.#patience(0, until, timeFactor), this.lifetime);
+    } catch {
+      return undefined;
+    }
+    if (!received) throw this.#silence(node);
+    if (received.response.headers.get("content-type")?.startsWith(GRPC_WEB)) return unframe(received.content);
+    this.#onlyJson.add(node);
+    return undefined;
+  }
+
   async #once(node: string, question: Question, until: number, timeFactor: number): Promise<string> {
-    const { path, body, waitsMs = 0, isPrivate, acceptsStale, onDelivery } = question;
+    const { path, body, waitsMs = 0, isPrivate, acceptsStale, prefersFile, onDelivery, onHeaders } = question;
     if (isPrivate && !isPrivateUrl(node)) {
       throw new Usage(`restricted values are read only over TLS, or on the node's own machine, and ${node} is neither; specify a node with https://`);
     }
     if (body !== undefined) await this.#requireMember(node, until, timeFactor);
-    // Each node gets its share of the time, so that the last one is asked, too. A single node leaves time for a new connection.
-    const share = this.#timeoutMs / Math.max(2, this.#nodes.length);
-    const most = Math.min(share, waitsMs + ANSWER_MS) * timeFactor;
-    const patience = Math.ceil(Math.max(1, Math.min(most, until - Date.now())));
+    const patience = this.#patience(waitsMs, until, timeFactor);
     // The answer has to arrive before the patience ends.
     const waits = Math.ceil(Math.min(waitsMs, patience / 2));
-    const headers = { ...(acceptsStale ? ANY_AGE : {}), ...(waits ? { "grpc-timeout": `${waits}m` } : {}) };
+    const headers = { ...(acceptsStale ? ANY_AGE : {}), ...(prefersFile ? AS_FILE : {}), ...(waits ? { "grpc-timeout": `${waits}m` } : {}) };
     let received: Received | undefined;
     try {
       received = await send({ node, path, body, headers }, patience, this.lifetime);
@@ -279,14 +324,13 @@ export class Nodes {
       const message = cause instanceof Error ? cause.message.trim() : String(cause);
       throw new Unknown(message + (this.#advice.get(node) ?? ""));
     }
-    const error = received && !received.response.ok ? failure(received.response, received.text) : undefined;
+    const text = new TextDecoder().decode(received?.content);
+    const error = received && !received.response.ok ? failure(received.response, text) : undefined;
     const isRefusal = error instanceof Refused || error instanceof NotFound;
     if (!isRefusal && mayBeRecorded(error?.reason ?? "")) onDelivery?.();
-    if (!received) {
-      this.#silentAt.set(node, Date.now());
-      throw new Silence("no response in time");
-    }
-    if (!error) return received.text;
+    if (!received) throw this.#silence(node);
+    onHeaders?.(received.response.headers);
+    if (!error) return text;
     if (error.reason === OLD_ANSWER && !acceptsStale) return this.#once(node, { ...question, acceptsStale: true }, until, timeFactor);
     if (error.reason === MEMBERS_ONLY) this.#shownReplicas.add(node);
     throw error;

@@ -2,7 +2,7 @@
 
 import type { Key } from "./entry.js";
 import { checked, InvalidProof, Usage } from "./errors.js";
-import type { Question } from "./nodes.js";
+import type { More } from "./nodes.js";
 import { type Known, ownRequest } from "./program.js";
 
 /** How often a request is signed for another member: a load balancer may pass each call to another one. */
@@ -24,7 +24,7 @@ export type Reading = {
 export type Located = { leaf_index: number; position?: number | null };
 
 /** The bodies of these versions, as JSON. `more` asks one node. They are verified with the proof that they belong to. @internal */
-export async function ownBodies(known: Known, key: Key | undefined, versions: Located[], more: (question: Question) => Promise<string>): Promise<string> {
+export async function ownBodies(known: Known, key: Key | undefined, versions: Located[], more: More): Promise<string> {
   const found: [number[], string][] = [];
   for (let [done, member, attempts] = [0, 0, 0]; key && done < versions.length; ) {
     const asked = versions.slice(done, done + BATCH).map(({ leaf_index, position }) => [leaf_index, position ?? 0]);

@@ -2,7 +2,7 @@
 
 import type { Fields } from "./entry.js";
 import { checked, InvalidProof, NotFound, Refused, Usage } from "./errors.js";
-import { type Bytes, bytes, id, text, time } from "./given.js";
+import { type Bytes, bytes, id, text, time, wellFormed } from "./given.js";
 import * as program from "./program.js";
 import type * as results from "./results.js";
 
@@ -27,6 +27,8 @@ export type Facts = Fields & { certificate: Certificate; not_shown: results.NotS
   | results.ProvenMapFacts
   | results.ProvenApplicantFacts
   | results.ProvenNameFacts
+  | results.ProvenPastFacts
+  | results.ProvenAuthorEntriesFacts
   | results.ProvenCheckpointFacts
   | results.ProvenConsistencyFacts
 );
@@ -74,18 +76,19 @@ export class Proof {
 /** One proven version of a name. */
 export type Version = WithBytes<results.VersionFacts>;
 
-/** The proof of the latest version of a name, or the proof that the name has no value. */
-export class NamedValue extends Proof {
-  declare readonly facts: Fields & results.ProvenNameFacts;
+/** What the proofs of a latest and of a past version have in common. */
+export abstract class NameProof extends Proof {
+  declare readonly facts: Fields & (results.ProvenNameFacts | results.ProvenPastFacts);
 
-  /** The number of the latest version, or 0 if the name has no value. */
+  /** The number of the version, or 0 if the name has none. Throws `Refused` if the version is uncertain. */
   get version(): number {
+    checkCertain(this.facts.state);
     return this.facts.version;
   }
 
-  /** The state of the latest value. The proof contains the value only if the state is "present". */
-  get state(): results.ProvenNameFacts["state"] {
-    return this.facts.state;
+  /** Why the name was deleted. Null if it was not, or if the reason is empty, withheld or erased. */
+  get reason(): string | null {
+    return this.facts.reason;
   }
 
   /** Whether the author's key is revoked. If the key was stolen, the thief may have written the value. */
@@ -103,24 +106,85 @@ export class NamedValue extends Proof {
     return this.facts.approver_name;
   }
 
-  /** The latest value, or null if the name is proven to have no value. Throws `Refused` if the value is withheld or erased. */
+  /**
+   * The value, or null if the name is proven to have no version. Throws `Refused` if the value is deleted, withheld, erased or
+   * uncertain.
+   */
   override get value(): Uint8Array | null {
-    const { state, version } = this;
-    if (state === "present" || state === "absent") return unhex(this.facts.value);
-    if (state === "no-author") throw new NotFound(`${this.facts.author} is no author's id`);
-    throw new Refused(`version ${version} exists, but its value is ${state}: read state first`, `VALUE_${state.toUpperCase()}`);
+    return bytesOf(this.#ofAuthor());
   }
 
   /** Like `value`, but decoded as UTF-8. Throws `Usage` if the value is not valid UTF-8. */
   get text(): string | null {
-    if (this.value && this.facts.text === null) throw new Usage(`version ${this.version} is no text: read value`);
-    return this.facts.text;
+    return textOf(this.#ofAuthor());
   }
 
   /** The versions in the proof, oldest first. */
   get versions(): Version[] {
     return this.facts.versions.map(withBytes);
   }
+
+  #ofAuthor(): Content {
+    if (this.facts.state === "no-author") throw new NotFound(`${this.facts.author} is no author's id`);
+    return this.facts;
+  }
+}
+
+/** The proof of the latest version of a name, or the proof that the name has no value. */
+export class NamedValue extends NameProof {
+  declare readonly facts: Fields & results.ProvenNameFacts;
+
+  /** The state of the latest value. The proof contains the value only if the state is "present". */
+  get state(): results.ProvenNameFacts["state"] {
+    return this.facts.state;
+  }
+}
+
+/**
+ * The proof of the version that a name had at a past time, or of a version with a given number.
+ *
+ * `versions` has that version. If the state is "uncertain", it has all versions that may have held. `facts.periods` says from
+ * when until when each version certainly held.
+ */
+export class PastValue extends NameProof {
+  declare readonly facts: Fields & results.ProvenPastFacts;
+
+  /**
+   * Like the state of a `NamedValue`, or "uncertain" if the proof does not show which version held at the time. After
+   * `verify`, the state is "no-question" without `nowMs`, and "not-covered" if the file is about another time.
+   */
+  get state(): results.ProvenPastFacts["state"] {
+    return this.facts.state;
+  }
+}
+
+/** The keys of a version that decide whether it has a value. */
+type Content = { version: number; state: string; value: string | null; text: string | null };
+
+/** The states in which the proof of a past value shows neither a version nor an absence. */
+const UNCERTAIN: Record<string, string> = {
+  uncertain: "the proof does not show which version held at that time: read state first",
+  "not-covered": "the proof does not cover that time: read state first",
+  "no-question": "the file proves past versions: pass a time to verify as nowMs, or read versions",
+};
+
+function checkCertain(state: string): void {
+  const why = UNCERTAIN[state];
+  if (why !== undefined) throw new Refused(why, "VALUE_UNCERTAIN");
+}
+
+/** The value of a version, or null for an absent name. Throws `Refused` in every other state. @internal */
+export function bytesOf({ state, version, value }: Content): Uint8Array | null {
+  if (state === "present" || state === "absent") return unhex(value);
+  checkCertain(state);
+  if (state === "deleted") throw new Refused(`the name was deleted in version ${version}: read state first`, "VALUE_DELETED");
+  throw new Refused(`version ${version} exists, but its value is ${state}: read state first`, `VALUE_${state.toUpperCase()}`);
+}
+
+/** Like `bytesOf`, but decoded as UTF-8. @internal */
+export function textOf(content: Content): string | null {
+  if (bytesOf(content) && content.text === null) throw new Usage(`version ${content.version} is no text: read value`);
+  return content.text;
 }
 
 /** The facts of a version, with its value as bytes. @internal */
@@ -146,6 +210,8 @@ function unhex(digits: string | null): Uint8Array | null {
  * By default, the effective status of a health code is the status at the proof's `latestAsOfMs`, because the file cannot
  * show later orders. With `nowMs`, the result is the status at that time, assuming that no later entry has changed the
  * code.
+ *
+ * The proof of a past value does not contain the time that was requested, so pass that time as `nowMs`.
  */
 export function verify(file: string | Bytes, chainId: string, opening?: Opening, nowMs?: number): Proof {
   const pinned = id("the chain id", chainId);
@@ -156,11 +222,18 @@ export function verify(file: string | Bytes, chainId: string, opening?: Opening,
   const requestedMs = nowMs === undefined ? undefined : time(nowMs);
   const facts = checked(InvalidProof, () => program.verify(content, pinned, salt, identity, holderKey, requestedMs, Date.now()));
   const proven: Facts = JSON.parse(facts);
-  return proven.kind === "kv" ? new NamedValue(content, proven) : new Proof(content, proven);
+  if (proven.kind === "kv") return new NamedValue(content, proven);
+  if (proven.kind === "kv-past") return new PastValue(content, proven);
+  return new Proof(content, proven);
 }
 
 /** Returns the hash under which a document is recorded. */
 export function hashDocument(document: string | Bytes): string {
   const content = typeof document === "string" ? new TextEncoder().encode(document) : bytes("the document", document);
   return checked(Usage, () => program.hashDocument(content));
+}
+
+/** Returns the hash of a name in the register of the author with this id. The conditions of a draft have only such hashes. */
+export function hashName(author: string, name: string): string {
+  return checked(Usage, () => program.hashName(id("the author's id", author), wellFormed("the name", name)));
 }

@@ -1,7 +1,7 @@
 // Puts values under names. The state machine in the WebAssembly part decides everything, and this file performs its requests.
 
 import { type Connection, consistency, latestValues, withQuery } from "./connection.js";
-import { type Key, SignedEntry } from "./entry.js";
+import { type Key, SignedEntry, type Submitted } from "./entry.js";
 import { CairnError, checked, InvalidProof, NotFound, Refused, UNDECIDED, Unknown, Usage, undecided } from "./errors.js";
 import { type Bytes, bytes, index, wellFormed } from "./given.js";
 import { type Checkpoint, certified } from "./log.js";
@@ -15,6 +15,7 @@ import { findEntries, type Search } from "./rotation.js";
 const CATCH_UP_MS = 1_000;
 /** The most entries of one request that are submitted at once. Only ledgers without transactions need several. */
 const ENTRIES_IN_FLIGHT = 16;
+const UTF8 = new TextEncoder();
 
 export type Putting = {
   /**
@@ -54,11 +55,25 @@ export type Putting = {
 /** One value of a list. */
 export type Item = { name: string; value: string | Bytes; ifVersion?: number };
 
-/** One write of a transaction. Set `public` either here or in the options. */
-export type TransactionWrite = Item & { public?: boolean };
+export type Deleting = Pick<Putting, "ifVersion" | "idempotencyKey"> & {
+  /** Why the name is deleted, in at most 1,000 bytes. Whoever can read the deleted value can read the reason. */
+  reason?: string;
+};
+
+/** The deletion of a name in a transaction. */
+export type Deletion = { name: string; delete: true } & Omit<Deleting, "idempotencyKey">;
+
+/** One write of a transaction. For a value, set `public` either here or in the options. */
+export type TransactionWrite = (Item & { public?: boolean }) | Deletion;
+
+/** Requires that `version` is the latest version of a name. Version 0 requires that the name was never written. */
+export type Condition = { name: string; version: number };
 
 /** `public` applies to the writes that do not set `public` themselves. */
-export type TransactionOptions = Partial<Omit<Putting, "ifVersion">>;
+export type TransactionOptions = Partial<Omit<Putting, "ifVersion">> & {
+  /** The versions that other names must have, or else nothing is written. Requires edition 11. */
+  require?: Condition[];
+};
 
 type Mode = "single" | "list" | "transaction" | "draft";
 
@@ -69,7 +84,7 @@ type Request = { ticket: number; isCurrent: boolean } & (
   | { kind: "certificate" }
   | { kind: "search"; search: Search }
   | { kind: "entry"; entryId: string }
-  | { kind: "submit"; files: string[] }
+  | { kind: "submit"; entryIds: string[] }
 );
 
 /** What the ledger has decided about an entry: its leaf, or the block in which it lost a race. */
@@ -89,6 +104,14 @@ type Stopped = {
 /** @internal */
 export async function put(connection: Connection, item: Item, key: Key, options: TransactionOptions): Promise<Written> {
   const { written } = await run(connection, [item], key, options, "single");
+  return written[0] as Written;
+}
+
+/** @internal */
+export async function deleteName(connection: Connection, name: string, key: Key, options: Deleting): Promise<Written> {
+  const { reason, ifVersion, idempotencyKey, ...unknown } = { ...options };
+  none(unknown, "the options are reason, ifVersion and idempotencyKey");
+  const { written } = await run(connection, [{ name, delete: true, reason, ifVersion }], key, { idempotencyKey }, "single");
   return written[0] as Written;
 }
 
@@ -120,21 +143,22 @@ async function run(connection: Connection, writes: TransactionWrite[], key: Key,
 }
 
 function createCall({ known }: Connection, writes: TransactionWrite[], key: Key, options: TransactionOptions, mode: Mode): PutCall {
-  const { public: areAllPublic, idempotencyKey, allowConfusable, allowGuessable, allowUnerasable, ...unknown } = { ...options };
-  none(unknown, "the options are public, idempotencyKey, allowConfusable, allowGuessable, allowUnerasable, and for a single put ifVersion");
+  const { public: areAllPublic, require: conditions = [], idempotencyKey, allowConfusable, allowGuessable, allowUnerasable, ...unknown } = { ...options };
+  none(unknown, "the options are public, idempotencyKey, allowConfusable, allowGuessable, allowUnerasable, for a single put ifVersion, and for a transaction require");
+  if (!Array.isArray(conditions)) throw new Usage("require must be an array, each element with name and version");
+  if (conditions.length > 0 && (mode === "single" || mode === "list")) throw new Usage("only a transaction accepts require, so nothing was put");
   if (!Array.isArray(writes)) throw new Usage("the values must be an array, each with name and value");
   if (mode !== "list" && writes.length === 0) throw new Usage("a transaction needs at least one write");
   if (idempotencyKey !== undefined) wellFormed("idempotencyKey", idempotencyKey);
   const values = checked(Usage, () => new PutValues());
   try {
-    for (const { name, value, ifVersion, ...rest } of writes) {
-      const { public: isPublic = areAllPublic, ...others } = rest;
-      if (mode === "list") none(rest, "a value has name, value and ifVersion");
-      none(others, "a write has name, value, ifVersion and public");
-      // WebAssembly would read the text "false" as true, and publish the value.
-      if (typeof isPublic !== "boolean") throw new Usage("specify who may read the value: { public: true } or { public: false }");
-      const content = typeof value === "string" ? new TextEncoder().encode(wellFormed("the value", value)) : bytes("the value", value);
-      values.add(wellFormed("the name", name), content, isPublic, ifVersion === undefined ? undefined : index("ifVersion", ifVersion));
+    for (const write of writes) {
+      if (mode !== "list" && "delete" in write) addDeletion(values, write);
+      else addValue(values, write as Item, areAllPublic, mode);
+    }
+    for (const { name, version, ...others } of conditions) {
+      none(others, "a condition has name and version");
+      values.addCondition(wellFormed("the name", name), index("the version of a condition", version));
     }
     const settings = JSON.stringify({ mode, idempotencyKey, allowConfusable, allowGuessable, allowUnerasable });
     const seed = crypto.getRandomValues(new Uint8Array(32));
@@ -142,6 +166,26 @@ function createCall({ known }: Connection, writes: TransactionWrite[], key: Key,
   } finally {
     values.free();
   }
+}
+
+function addValue(values: PutValues, { name, value, ifVersion, ...rest }: Item & { public?: boolean }, areAllPublic: boolean | undefined, mode: Mode): void {
+  const { public: isPublic = areAllPublic, ...others } = rest;
+  if (mode === "list") none(rest, "a value has name, value and ifVersion");
+  none(others, "a write has name, value, ifVersion and public");
+  // WebAssembly would read the text "false" as true, and publish the value.
+  if (typeof isPublic !== "boolean") throw new Usage("specify who may read the value: { public: true } or { public: false }");
+  const content = typeof value === "string" ? UTF8.encode(wellFormed("the value", value)) : bytes("the value", value);
+  values.add(wellFormed("the name", name), content, isPublic, expectedVersion(ifVersion));
+}
+
+function addDeletion(values: PutValues, { name, delete: isDeletion, reason = "", ifVersion, ...others }: Deletion): void {
+  if (isDeletion !== true) throw new Usage("delete must be true, or be omitted");
+  none(others, "a deletion has name, delete, reason and ifVersion");
+  values.addDeletion(wellFormed("the name", name), wellFormed("the reason", reason), expectedVersion(ifVersion));
+}
+
+function expectedVersion(ifVersion: number | undefined): number | undefined {
+  return ifVersion === undefined ? undefined : index("ifVersion", ifVersion);
 }
 
 /** Performs the requests of one call. */
@@ -206,8 +250,10 @@ class Driver {
         const { file } = await connection.receipt(request.entryId);
         return checked(InvalidProof, () => call.receiveEntry(ticket, file));
       }
-      case "submit":
-        return call.receiveVerdicts(ticket, JSON.stringify(await this.#submit(request.files)));
+      case "submit": {
+        const entries = call.takeFiles().map((file, at) => ({ file, entryId: request.entryIds[at] as string }));
+        return call.receiveVerdicts(ticket, JSON.stringify(await this.#submit(entries)));
+      }
     }
   }
 
@@ -253,28 +299,28 @@ class Driver {
     return nodes.ask(CHECKPOINT, judge, nodes.deadline());
   }
 
-  async #submit(files: string[]): Promise<Verdict[]> {
-    if (files.length === 1) return Promise.all(files.map((file) => this.#verdict(file)));
-    const batch = this.#lastBatch.then(() => this.#submitInTurns(files));
+  async #submit(entries: Submitted[]): Promise<Verdict[]> {
+    if (entries.length === 1) return Promise.all(entries.map((entry) => this.#verdict(entry)));
+    const batch = this.#lastBatch.then(() => this.#submitInTurns(entries));
     this.#lastBatch = batch;
     return batch;
   }
 
   /** Conflicts use up the author's quota, so this stops at the first one. */
-  async #submitInTurns(files: string[]): Promise<Verdict[]> {
+  async #submitInTurns(entries: Submitted[]): Promise<Verdict[]> {
     const verdicts: Verdict[] = [];
-    while (verdicts.length < files.length && !verdicts.some((verdict) => "height" in verdict)) {
-      const turn = files.slice(verdicts.length, verdicts.length + ENTRIES_IN_FLIGHT).map((file) => this.#verdict(file));
+    while (verdicts.length < entries.length && !verdicts.some((verdict) => "height" in verdict)) {
+      const turn = entries.slice(verdicts.length, verdicts.length + ENTRIES_IN_FLIGHT).map((entry) => this.#verdict(entry));
       await Promise.allSettled(turn);
       verdicts.push(...(await Promise.all(turn)));
     }
     return verdicts;
   }
 
-  async #verdict(file: string): Promise<Verdict> {
+  async #verdict(entry: Submitted): Promise<Verdict> {
     const { nodes, submit } = this.connection;
     try {
-      return { leafIndex: (await submit(new SignedEntry(file), nodes.deadline())).leaf_index };
+      return { leafIndex: (await submit(entry, nodes.deadline())).leaf_index };
     } catch (error) {
       if (error instanceof Refused && isLostRace(error.reason)) return { height: error.height };
       throw error;

@@ -103,8 +103,8 @@ export class Recent<Checkpoint extends Dated> {
   async newest<T extends Dated>(question: Question, verified: Judge<T>, until: number): Promise<T> {
     const { minTreeSize } = this;
     // An old or dishonest node ignores the size in the request.
-    const judge: Judge<T> = async (answer, more) => {
-      const response = await verified(answer, more);
+    const judge: Judge<T> = async (answer, more, source) => {
+      const response = await verified(answer, more, source);
       if (response.treeSize < minTreeSize) throw behind();
       return response;
     };
@@ -127,13 +127,13 @@ export class Recent<Checkpoint extends Dated> {
    */
   async opinions<T>(question: Question, judge: Judge<T>, until: number, key: (value: T) => string): Promise<Answer<T>[]> {
     const first = await this.#nodes.answer(question, judge, until);
-    const ofRecent: Judge<T> = async (answer, more) => {
-      const value = await judge(answer, more);
+    const ofRecent: Judge<T> = async (answer, more, source) => {
+      const value = await judge(answer, more, source);
       if (key(value) === key(first.value)) return value;
       // An honest node that is behind would outvote one that is not.
       await this.#nodes.lifetime.sleep(CATCH_UP_MS);
-      if (!isRenewed(await this.#certified(await more(CHECKPOINT), more))) throw new Unknown("it is behind");
-      return judge(await more(question), more);
+      if (!isRenewed(await this.#certified(await more(CHECKPOINT), more, source))) throw new Unknown("it is behind");
+      return judge(await more(question), more, source);
     };
     const keys = [key(first.value)];
     const votes = (value: T) => keys.filter((other) => other === key(value)).length;

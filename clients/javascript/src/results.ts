@@ -3,7 +3,9 @@
 export type Results =
   | ActFacts
   | Acts
+  | ActsPeriod
   | ApplicantResult
+  | AuthorEntryFacts
   | CertificateFacts
   | Change
   | ChangedVersion
@@ -16,21 +18,26 @@ export type Results =
   | LoggedEntry
   | LoggedWrite
   | NamedValueFacts
+  | NamedVersion
   | NotShown
   | OtherLotteries
   | OtherLottery
   | PartyFacts
+  | PeriodFacts
   | ProvenApplicantFacts
+  | ProvenAuthorEntriesFacts
   | ProvenCheckpointFacts
   | ProvenConsistencyFacts
   | ProvenEntryFacts
   | ProvenMapFacts
   | ProvenNameFacts
+  | ProvenPastFacts
   | ReplacementFacts
   | SignerFacts
   | SourceFacts
   | Status
   | TransactionFacts
+  | ValuesFacts
   | VersionFacts
   | VoidedAttempt
   | WriteFacts
@@ -74,7 +81,7 @@ export interface ActFacts {
   codes: number;
 }
 /**
- * The acts in a verified response.
+ * The acts in a verified file.
  */
 export interface Acts {
   /**
@@ -86,9 +93,26 @@ export interface Acts {
    */
   is_complete: boolean;
   /**
-   * Consecutive acts.
+   * The period whose acts are all in `listed`. Null if the file proves no period.
+   */
+  period: ActsPeriod | null;
+  /**
+   * Consecutive acts. The first and the last one may be outside the period.
    */
   listed: ActFacts[];
+}
+/**
+ * A period of ledger time, in milliseconds since 1970.
+ */
+export interface ActsPeriod {
+  /**
+   * The start, or 0 for the beginning of the ledger.
+   */
+  from_ms: number;
+  /**
+   * The end (exclusive). Null if the period ends with the certificate.
+   */
+  to_ms: number | null;
 }
 /**
  * An applicant's result.
@@ -290,6 +314,43 @@ export interface SourceFacts {
   document_hash: string | null;
 }
 /**
+ * An entry that the author has signed or approved.
+ */
+export interface AuthorEntryFacts {
+  /**
+   * The entry's index in the log.
+   */
+  leaf_index: number;
+  /**
+   * The timestamp of the entry's block, in milliseconds since 1970.
+   */
+  timestamp_ms: number;
+  /**
+   * The entry's id.
+   */
+  entry_id: string;
+  /**
+   * The kind of the entry, such as "transaction".
+   */
+  entry_kind: string;
+  /**
+   * Whether the author has only approved another author's entry.
+   */
+  is_approval: boolean;
+  /**
+   * The key of the entry's own author.
+   */
+  signed_by: string;
+  /**
+   * The subject in the entry's envelope, or empty.
+   */
+  subject: string;
+  /**
+   * The hash of the entry's body.
+   */
+  body_hash: string;
+}
+/**
  * The members' cosignatures of a state of the ledger. Times are in milliseconds since 1970.
  */
 export interface CertificateFacts {
@@ -391,6 +452,10 @@ export interface Change {
    * The institutions whose indexes were used.
    */
   indexes: string[];
+  /**
+   * The leaf from which the author's log proves that no change is missing. Null before edition 11.
+   */
+  proven_from_leaf: number | null;
 }
 /**
  * A version that was written or erased. The name hash and the leaf index together identify the version.
@@ -401,7 +466,7 @@ export interface ChangedVersion {
    */
   name_hash: string;
   /**
-   * The name. Null unless the state is "present".
+   * The name. Null if it is withheld or erased.
    */
   name: string | null;
   /**
@@ -411,7 +476,7 @@ export interface ChangedVersion {
   /**
    * The state "withheld" means that the value is restricted, and that the node did not return it.
    */
-  state: "present" | "withheld" | "erased";
+  state: "present" | "withheld" | "erased" | "deleted";
   /**
    * The value. Null unless the state is "present".
    */
@@ -420,6 +485,10 @@ export interface ChangedVersion {
    * The value as text, if it is valid UTF-8.
    */
   text: string | null;
+  /**
+   * Why the name was deleted. Null unless the state is "deleted", and the author's reason is shown.
+   */
+  reason: string | null;
   /**
    * Whether everybody may read the name and the value.
    */
@@ -607,7 +676,7 @@ export interface ListedValue {
   /**
    * The state "withheld" means that the value is restricted, and that the node did not return it.
    */
-  state: "present" | "withheld" | "erased";
+  state: "present" | "withheld" | "erased" | "deleted";
   /**
    * The value. Null unless the state is "present".
    */
@@ -616,6 +685,10 @@ export interface ListedValue {
    * The value as text, if it is valid UTF-8.
    */
   text: string | null;
+  /**
+   * Why the name was deleted. Null unless the state is "deleted", and the author's reason is shown.
+   */
+  reason: string | null;
   /**
    * Whether everybody may read the value.
    */
@@ -682,13 +755,21 @@ export interface ListingSummary {
    */
   erased: number;
   /**
-   * The evidence that no name is missing: the merged indexes of two institutions, the whole log, or the index of one institution. One index counts only if the caller trusts it, or if the ledger has no other institution.
+   * The number of other names, with any prefix, that are deleted.
+   */
+  deleted: number;
+  /**
+   * The weakest evidence that no name is missing. "log" is a proof, by the author's log or by the whole log. The other values are the merged indexes of two institutions, and the index of one institution. One index counts only if the caller trusts it, or if the ledger has no other institution.
    */
   rests_on: "two-indexes" | "one-index" | "log";
   /**
    * The institutions whose indexes were used.
    */
   indexes: string[];
+  /**
+   * The author's log proves that no name is missing that was created from this leaf on. Null before edition 11, and if the caller has chosen the whole log or an incomplete listing.
+   */
+  proven_from_leaf: number | null;
   /**
    * A sentence that explains `rests_on`.
    */
@@ -842,6 +923,10 @@ export interface LoggedWrite {
    */
   is_public: boolean;
   /**
+   * Whether the write deletes the name. A deletion has no value.
+   */
+  is_deletion: boolean;
+  /**
    * The name. Null if it is withheld or erased, and in the receipt of a transaction.
    */
   name: string | null;
@@ -858,9 +943,78 @@ export interface LoggedWrite {
    */
   text: string | null;
   /**
-   * Like the entry's `body_state`, for this value.
+   * The reason for a deletion, if the author gave one and the name is shown.
    */
-  state: "present" | "withheld" | "erased" | "not-requested";
+  reason: string | null;
+  /**
+   * Like the entry's `body_state`, for this value. A deletion has no value, and its state is "deleted".
+   */
+  state: "present" | "withheld" | "erased" | "deleted" | "not-requested";
+}
+/**
+ * A name and its latest version.
+ */
+export interface NamedVersion {
+  /**
+   * The name.
+   */
+  name: string;
+  /**
+   * The number of the latest version, or 0 if the name was never written.
+   */
+  version: number;
+  /**
+   * The state "withheld" means that the value is restricted, and that the node did not return it. The state "no-author" means that no author has this id.
+   */
+  state: "present" | "withheld" | "erased" | "deleted" | "absent" | "no-author";
+  /**
+   * The value in hex. Null unless the state is "present".
+   */
+  value: string | null;
+  /**
+   * The value as text, if it is valid UTF-8.
+   */
+  text: string | null;
+  /**
+   * Why the name was deleted. Null unless the state is "deleted", and the author's reason is shown.
+   */
+  reason: string | null;
+  /**
+   * Whether everybody may read the value.
+   */
+  is_public: boolean | null;
+  /**
+   * The hash of the name, the version and the value.
+   */
+  commitment: string | null;
+  /**
+   * The entry that wrote the version.
+   */
+  entry_id: string | null;
+  /**
+   * The entry's index in the log.
+   */
+  leaf_index: number | null;
+  /**
+   * The timestamp of the entry's block, in milliseconds since 1970.
+   */
+  timestamp_ms: number | null;
+  /**
+   * The position of the write in the transaction, from 0. Null if the entry is a "named-value".
+   */
+  position: number | null;
+  /**
+   * The key with which the author's approver co-signed the entry.
+   */
+  approved_by: string | null;
+  /**
+   * The key with which the author signed the entry.
+   */
+  signed_by: string | null;
+  /**
+   * The leaf of the erasure, if the value is erased.
+   */
+  erased_at_leaf: number | null;
 }
 /**
  * A limit of a proof.
@@ -921,6 +1075,27 @@ export interface PartyFacts {
    * The party's name, if it is known.
    */
   name: string | null;
+}
+/**
+ * The time during which a version certainly held, by the members' clocks. Both ends are included.
+ */
+export interface PeriodFacts {
+  /**
+   * The version number, or 0 for the time before the name was written.
+   */
+  version: number;
+  /**
+   * The state of that version.
+   */
+  state: "present" | "withheld" | "erased" | "deleted" | "absent";
+  /**
+   * The start, in milliseconds since 1970. If it is after the end, the proof shows no time at which the version certainly held.
+   */
+  from_ms: number;
+  /**
+   * The end. Null if a later version has replaced this one, and the proof does not show when.
+   */
+  until_ms: number | null;
 }
 /**
  * The facts that a proof establishes, and the ledger that they belong to.
@@ -1004,6 +1179,61 @@ export interface ProvenApplicantFacts {
    * How often a period was extended because its first block was backdated.
    */
   postponements: number;
+  certificate: CertificateFacts;
+  /**
+   * What the proof does not show.
+   */
+  not_shown: NotShown[];
+  acts?: Acts;
+  /**
+   * If the file has saved responses, the fields that their proof does not cover.
+   */
+  unproven_fields?: string[];
+}
+/**
+ * The facts that a proof establishes, and the ledger that they belong to.
+ */
+export interface ProvenAuthorEntriesFacts {
+  /**
+   * The ledger's chain id.
+   */
+  chain_id: string;
+  /**
+   * The ledger's name.
+   */
+  ledger: string;
+  /**
+   * The kind of the proof.
+   */
+  kind: "author-entries";
+  /**
+   * The author's id.
+   */
+  author: string;
+  /**
+   * The author's name.
+   */
+  author_name: string;
+  /**
+   * Whether the author's key is revoked now.
+   */
+  author_revoked: boolean;
+  /**
+   * The start of the covered period, in milliseconds since 1970.
+   */
+  from_ms: number;
+  /**
+   * The end of the covered period (exclusive). Null if the list ends with the certificate.
+   */
+  to_ms: number | null;
+  /**
+   * The first leaf of edition 11, if the requested period began earlier. The list does not cover earlier entries.
+   */
+  proven_from_leaf: number | null;
+  /**
+   * The entries, in log order.
+   */
+  entries: AuthorEntryFacts[];
   certificate: CertificateFacts;
   /**
    * What the proof does not show.
@@ -1152,6 +1382,10 @@ export interface WriteFacts {
    */
   is_public: boolean;
   /**
+   * Whether the write deletes the name. A deletion has no value.
+   */
+  is_deletion: boolean;
+  /**
    * The name. Null if it is withheld or erased, and in the receipt of a transaction.
    */
   name: string | null;
@@ -1167,6 +1401,10 @@ export interface WriteFacts {
    * The value as text, if it is valid UTF-8.
    */
   text: string | null;
+  /**
+   * The reason for a deletion, if the author gave one and the name is shown.
+   */
+  reason: string | null;
 }
 /**
  * The facts that a proof establishes, and the ledger that they belong to.
@@ -1340,13 +1578,13 @@ export interface ProvenNameFacts {
    */
   name: string;
   /**
-   * The number of the latest version, or 0 if the name has no value.
+   * The number of the latest version, or 0 if the name was never written.
    */
   version: number;
   /**
    * The state "withheld" means that the value is restricted, and that the node did not return it. The state "no-author" means that no author has this id.
    */
-  state: "present" | "withheld" | "erased" | "absent" | "no-author";
+  state: "present" | "withheld" | "erased" | "deleted" | "absent" | "no-author";
   /**
    * The value in hex. Null unless the state is "present".
    */
@@ -1355,6 +1593,10 @@ export interface ProvenNameFacts {
    * The value as text, if it is valid UTF-8.
    */
   text: string | null;
+  /**
+   * Why the name was deleted. Null unless the state is "deleted", and the author's reason is shown.
+   */
+  reason: string | null;
   /**
    * Whether everybody may read the value.
    */
@@ -1421,7 +1663,7 @@ export interface VersionFacts {
   /**
    * The state "withheld" means that the value is restricted, and that the node did not return it.
    */
-  state: "present" | "withheld" | "erased";
+  state: "present" | "withheld" | "erased" | "deleted";
   /**
    * The value. Null unless the state is "present".
    */
@@ -1430,6 +1672,10 @@ export interface VersionFacts {
    * The value as text, if it is valid UTF-8.
    */
   text: string | null;
+  /**
+   * Why the name was deleted. Null unless the state is "deleted", and the author's reason is shown.
+   */
+  reason: string | null;
   /**
    * Whether everybody may read the value.
    */
@@ -1468,6 +1714,147 @@ export interface VersionFacts {
   erased_at_leaf: number | null;
 }
 /**
+ * The facts that a proof establishes, and the ledger that they belong to.
+ */
+export interface ProvenPastFacts {
+  /**
+   * The ledger's chain id.
+   */
+  chain_id: string;
+  /**
+   * The ledger's name.
+   */
+  ledger: string;
+  /**
+   * The kind of the proof.
+   */
+  kind: "kv-past";
+  /**
+   * The author's id.
+   */
+  author: string;
+  /**
+   * The author's name. Null if no author has this id.
+   */
+  author_name: string | null;
+  /**
+   * Whether the author's key is revoked now. If the key was stolen, the thief may have written the value.
+   */
+  author_revoked: boolean;
+  /**
+   * The id of the approver, who is required to co-sign every version and has done so. Null if there is no approver.
+   */
+  approver: string | null;
+  /**
+   * The approver's name.
+   */
+  approver_name: string | null;
+  /**
+   * The name.
+   */
+  name: string;
+  /**
+   * The time that the reader asked about, in milliseconds since 1970.
+   */
+  at_ms: number | null;
+  /**
+   * The number of the version that the reader asked for.
+   */
+  requested_version: number | null;
+  /**
+   * The number of the version that answers the question, or 0 if there is none.
+   */
+  version: number;
+  /**
+   * The state of the version that answers the question. "uncertain" means that the time is between the bounds of a change, or after the certificate. "no-version" means that the name has no version with the requested number, and "not-covered" that the proof is about other versions.
+   */
+  state:
+    | "present"
+    | "withheld"
+    | "erased"
+    | "deleted"
+    | "absent"
+    | "uncertain"
+    | "no-version"
+    | "not-covered"
+    | "no-question"
+    | "no-author";
+  /**
+   * The value in hex. Null unless the state is "present".
+   */
+  value: string | null;
+  /**
+   * The value as text, if it is valid UTF-8.
+   */
+  text: string | null;
+  /**
+   * Why the name was deleted. Null unless the state is "deleted", and the author's reason is shown.
+   */
+  reason: string | null;
+  /**
+   * Whether everybody may read the value.
+   */
+  is_public: boolean | null;
+  /**
+   * The hash of the name, the version and the value.
+   */
+  commitment: string | null;
+  /**
+   * The entry that wrote the version.
+   */
+  entry_id: string | null;
+  /**
+   * The entry's index in the log.
+   */
+  leaf_index: number | null;
+  /**
+   * The timestamp of the entry's block, in milliseconds since 1970.
+   */
+  timestamp_ms: number | null;
+  /**
+   * The position of the write in the transaction, from 0. Null if the entry is a "named-value".
+   */
+  position: number | null;
+  /**
+   * The key with which the author's approver co-signed the entry.
+   */
+  approved_by: string | null;
+  /**
+   * The key with which the author signed the entry.
+   */
+  signed_by: string | null;
+  /**
+   * The leaf of the erasure, if the value is erased.
+   */
+  erased_at_leaf: number | null;
+  /**
+   * The version that answers the question, or the candidates of an uncertain answer, oldest first. Without a question, all versions in the proof.
+   */
+  versions: VersionFacts[];
+  /**
+   * Whether the answer is uncertain, and the name may not have been written yet.
+   */
+  may_be_absent: boolean;
+  /**
+   * Whether the answer is uncertain, and a later version than the candidates may have held.
+   */
+  may_be_later: boolean;
+  /**
+   * When each version in the proof certainly held, oldest first.
+   */
+  periods: PeriodFacts[];
+  certificate: CertificateFacts;
+  /**
+   * What the proof does not show.
+   */
+  not_shown: NotShown[];
+  acts?: Acts;
+  /**
+   * If the file has saved responses, the fields that their proof does not cover.
+   */
+  unproven_fields?: string[];
+}
+/**
  * The status of an entry, as the client libraries return it. They have verified the state "certified".
  */
 export interface Status {
@@ -1499,6 +1886,36 @@ export interface Status {
    * Whether this call of `record` or `submit` recorded the entry. False if an earlier call recorded it.
    */
   is_new: boolean;
+}
+/**
+ * The latest versions of several names of one author, as they were under one certificate.
+ */
+export interface ValuesFacts {
+  /**
+   * The author's id.
+   */
+  author: string;
+  /**
+   * The author's name.
+   */
+  author_name: string;
+  /**
+   * Whether the author's key is revoked. If the key was stolen, the thief may have written a value.
+   */
+  author_revoked: boolean;
+  /**
+   * The id of the approver, who is required to co-sign every version. Null if there is no approver.
+   */
+  approver: string | null;
+  /**
+   * The approver's name.
+   */
+  approver_name: string | null;
+  /**
+   * One item for each name, in the order of the request.
+   */
+  values: NamedVersion[];
+  certificate: CertificateFacts;
 }
 /**
  * A certified version of a name.

@@ -3,11 +3,10 @@
 import type { Connection } from "./connection.js";
 import type { Fields, Key } from "./entry.js";
 import { Refused, UNDECIDED, Unknown, undecided } from "./errors.js";
+import { unite } from "./indexes.js";
 import { entriesAt } from "./log.js";
 import { FoundEntries, findEqualEntry, searchForEqualEntries, searchForRotations, type Wanted } from "./program.js";
 
-/** The most leaves in a response of an index. */
-const PAGE = 1_000;
 /** One institution cannot hide anything from the united responses of two. */
 const ENOUGH = 2;
 
@@ -25,12 +24,10 @@ export async function findEntries({ known, nodes }: Connection, { request, endLe
       const first = await nodes.answer(question, judge, nodes.deadline());
       const others = await nodes.askAll(question, judge, nodes.deadline(), () => true, nodes.others(first.node));
       const pages = [first, ...others].slice(0, ENOUGH).map(({ value }) => value);
-      // A full page says nothing about later leaves.
-      const next = Math.max(start + 1, Math.min(end, ...pages.map((page) => (page[PAGE - 1] ?? end) + 1)));
-      let leaves = [...new Set(pages.flat())].filter((leaf) => leaf >= start && leaf < next).sort((one, other) => one - other);
+      const { leaves, next } = unite(pages, start, end);
       while (leaves.length > 0) {
         const entries = await entriesAt(nodes, known, leaves);
-        leaves = leaves.slice(entries.count);
+        leaves.splice(0, entries.count);
         found.add(entries);
       }
       start = next;

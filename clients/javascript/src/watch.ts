@@ -30,7 +30,7 @@ export type WatchOptions = Reading & IndexOptions & {
   signal?: Signal;
 };
 
-/** A version that was written or erased. The name hash and the leaf index together identify the version. */
+/** A version that was written or erased. A deletion has the state "deleted". The name hash and the leaf index together identify the version. */
 export type ChangedVersion = WithBytes<results.ChangedVersion>;
 
 /** One verified change of a register. Apply the change atomically, and store the cursor together with it. */
@@ -84,16 +84,19 @@ class Transport {
     /** When to give up, since the first failure of this round. */
     let until: number | undefined;
     for (let isInterrupted = false; ; ) {
-      let step: Step;
-      try {
-        step = JSON.parse(checked(InvalidProof, () => this.watcher.step()));
-      } catch (error) {
-        // Only now does it show that an earlier response was incomplete.
+      const interrupt = (error: unknown) => {
         until ??= nodes.deadline();
         if (!(error instanceof CairnError) || Date.now() >= until) throw error;
         this.watcher.interrupt();
         nodes.moveOn();
         isInterrupted = true;
+      };
+      let step: Step;
+      try {
+        step = JSON.parse(checked(InvalidProof, () => this.watcher.step()));
+      } catch (error) {
+        // Only now does it show that an earlier response was incomplete.
+        interrupt(error);
         continue;
       }
       if (step.change) return { ...step.change, versions: step.change["versions"].map(withBytes) } as Change;
@@ -102,7 +105,13 @@ class Transport {
         isInterrupted = false;
         await nodes.lifetime.sleep(Math.min(POLL_MS, this.#nextRoundAt - Date.now()));
       }
-      await this.turns.take(nodes.lifetime, () => this.#fetch(step));
+      try {
+        await this.turns.take(nodes.lifetime, () => this.#fetch(step));
+      } catch (error) {
+        // One node may prove the last page of the author's log, and another may lack the page before it.
+        if (!(error instanceof Unknown && error.reason === "NODE_BEHIND")) throw error;
+        interrupt(error);
+      }
     }
   }
 
@@ -161,7 +170,7 @@ class Transport {
       return;
     }
     const startLeaf = searches[0]?.["start_leaf"];
-    indexes.checkUnread(startLeaf, this.#treeSize);
+    indexes.checkUnread(startLeaf, watcher.unprovenEnd);
     const entries = await page(nodes, known, startLeaf, true);
     if (entries) checked(InvalidProof, () => watcher.addEntries(entries));
   }

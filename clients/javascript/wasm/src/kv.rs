@@ -3,19 +3,23 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use cairn_json::write;
+use cairn_json::kv::PastFacts;
+use cairn_json::proof::Facts;
+use cairn_json::{newer, write};
 use cairn_ledger::apps::kv;
+use cairn_ledger::apps::kv::past::Question;
 use cairn_ledger::engine::own_values::{self, Location};
-use cairn_ledger::verify;
+use cairn_ledger::verify::{self, VerifyError, Version};
 use cairn_proto::schema::Described as _;
 use cairn_proto::v1;
 use cairn_writes::Intent;
 use prost::Message as _;
+use serde_json::{Value, json};
 use wasm_bindgen::prelude::*;
 
 use crate::intents;
 use crate::ledger::{Known, refused};
-use crate::{Answer, id, key};
+use crate::{Answer, id, key, unproven};
 
 /// Checks that a text can be a name.
 #[wasm_bindgen(js_name = checkName)]
@@ -40,7 +44,11 @@ pub fn with_pages(
     bodies: &str,
 ) -> Result<String, JsError> {
     let mut file = verify::open_file(&id("the chain id", chain_id)?, file.as_bytes())?;
-    let pages = &mut file.kv.get_or_insert_default().pages;
+    let proof = match &mut file.past {
+        Some(past) => &mut past.versions,
+        None => &mut file.kv,
+    };
+    let pages = &mut proof.get_or_insert_default().pages;
     for answer in answers {
         let answer = Answer::<v1::ListVersionsResponse>::read(&answer)?;
         pages.extend(answer.message.page);
@@ -50,6 +58,40 @@ pub fn with_pages(
         .iter_mut()
         .for_each(|page| own_values::add(page, &bodies));
     Ok(String::from_utf8_lossy(&verify::write_file(&file)).into_owned())
+}
+
+/// Verifies the proof file of a past value, and returns its answer for a time or else for a version, as JSON.
+#[wasm_bindgen(js_name = pastFacts)]
+pub fn past_facts(known: &Known, file: &str, at_ms: f64, version: f64) -> Result<String, JsError> {
+    let chain = known.pinned.chain();
+    let proof = known.open(file)?.past.unwrap_or_default();
+    let past = verify::past(chain, &proof).map_err(invalid)?;
+    let question = Question::of(&v1::GetPastValueRequest {
+        at_ms: at_ms as u64,
+        version: version as u64,
+        ..Default::default()
+    });
+    let facts = Facts::Past(PastFacts::of(&past, question));
+    Ok(facts.on_ledger(chain).to_string())
+}
+
+/// Where the versions in a proof file are whose values or reasons are withheld, as JSON.
+#[wasm_bindgen(js_name = withheldVersions)]
+pub fn withheld_versions(known: &Known, file: &str) -> Result<String, JsError> {
+    let chain = known.pinned.chain();
+    let file = known.open(file)?;
+    let versions = match file.past {
+        Some(proof) => verify::past(chain, &proof).map(|past| past.versions().to_vec()),
+        None => verify::kv(chain, &file.kv.unwrap_or_default()).map(|name| name.versions),
+    };
+    let versions = versions.map_err(invalid)?.into_iter();
+    let withheld = versions.filter(|version| version.content.is_withheld());
+    let located = |Version { state, .. }: Version| json!({ "leaf_index": state.leaf_index, "position": state.position });
+    Ok(Value::from_iter(withheld.map(located)).to_string())
+}
+
+fn invalid(error: VerifyError) -> JsError {
+    unproven(&error, newer::of_proof(&error))
 }
 
 /// Reads a JSON array in which each element is a location and the body there, in hex.

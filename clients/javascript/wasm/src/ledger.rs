@@ -13,15 +13,15 @@ use cairn_ledger::encoding::canonical;
 use cairn_ledger::engine::kinds::chosen_visibility;
 use cairn_ledger::entry::{self, Draft, again, draft_lifetime, draft_mark};
 use cairn_ledger::runtime::idempotency;
-use cairn_ledger::verify::VerifiedValue;
 use cairn_ledger::verify::pinned::Pinned;
+use cairn_ledger::verify::{VerifiedEntry, VerifiedValue};
 use cairn_ledger::{hash, verify};
 use cairn_proto::v1::{self, EntryKind, RejectReason};
 use serde_json::json;
 use wasm_bindgen::prelude::*;
 
 use crate::offline::draft;
-use crate::{Answer, error_of, id, key, object};
+use crate::{Answer, error_of, id, key, object, unproven};
 
 /// A ledger that is pinned.
 #[wasm_bindgen]
@@ -105,7 +105,7 @@ impl Known {
     pub fn edition_of(&self, file: &str) -> Result<u32, JsError> {
         let chain_id = &self.pinned.chain().id;
         let file = verify::open_file(chain_id, file.as_bytes())?;
-        let checkpoint = match file.kv {
+        let checkpoint = match file.kv.or(file.past.and_then(|past| past.versions)) {
             Some(proof) => proof
                 .pages
                 .into_iter()
@@ -114,6 +114,17 @@ impl Known {
             None => file.map_receipt.and_then(|receipt| receipt.checkpoint),
         };
         Ok(header::read(chain_id, &checkpoint.unwrap_or_default().header)?.rules_version)
+    }
+
+    /// The leaf of the entry with this id, from the file of its receipt. The body is not read, which would take most of
+    /// the time for a large transaction.
+    #[wasm_bindgen(js_name = leafOf)]
+    pub fn leaf_of(&self, file: &str, entry_id: &str) -> Result<f64, JsError> {
+        let entry = self.entry(file)?;
+        if entry.id != id("the entry's id", entry_id)? {
+            return Err(JsError::new("the node proved something else"));
+        }
+        Ok(entry.leaf_index as f64)
     }
 
     /// Verifies and adds the membership changes in a node's answer. Returns whether any was new.
@@ -258,6 +269,19 @@ impl Known {
             .pinned
             .certify(&answer.message.checkpoint.clone().unwrap_or_default());
         certified.map_err(|why| answer.unproven(&why, newer::of_certificate(&why)))
+    }
+
+    /// Decodes a proof file of this ledger. The proof is not verified.
+    pub(crate) fn open(&self, file: &str) -> Result<v1::ProofFile, JsError> {
+        let file = verify::open_file(&self.pinned.chain().id, file.as_bytes());
+        file.map_err(|why| unproven(&why, newer::of_file(&why)))
+    }
+
+    /// The entry that a proof file proves, without the body.
+    fn entry(&self, file: &str) -> Result<VerifiedEntry, JsError> {
+        let receipt = self.open(file)?.receipt.unwrap_or_default();
+        let entry = verify::receipt(self.pinned.chain(), &receipt, None);
+        entry.map_err(|why| unproven(&why, newer::of_proof(&why)))
     }
 
     /// The value of the map that a proof file proves.

@@ -1,13 +1,16 @@
 //! The WebAssembly part of the JavaScript client library `cairn-ledger`. It signs entries, and verifies the nodes'
 //! responses.
 //!
-//! All inputs and outputs are JSON text, in the format that nodes send over HTTP. The public types, and all calls to
-//! nodes, are in `clients/javascript/src`.
+//! Inputs and outputs are JSON text, in the format that nodes send over HTTP. Only large reads of values use Protocol
+//! Buffers. The public types, and all calls to nodes, are in `clients/javascript/src`.
 //!
 //! - `ledger`: signing and verifying for one ledger, from its genesis and members.
-//! - `kv`: reads of one name. `latest`: the latest versions of many names. `listing`: all values of one author.
+//! - `kv`: reads of one name. `values`: reads of several names. `listing`: all values of one author.
+//! - `latest`: the latest versions of many names, for these reads and for puts.
 //! - `put`: one call that puts values. `rotation`: idempotency keys after a change of the signing key.
 //! - `log`: pages of entries. `watch`: the changes of one author's register.
+//! - `authors`: finds an author by name. `author_entries`: the complete list of an author's entries.
+//! - `inbox`: messages about drafts.
 //! - `intents`: the options that override a refusal.
 //! - `indexes`: how many indexes a listing or a watch needs.
 //! - `offline`: hashes, signed entries as files, and proofs.
@@ -16,6 +19,9 @@
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
+mod author_entries;
+mod authors;
+mod inbox;
 mod indexes;
 mod intents;
 mod kv;
@@ -28,10 +34,12 @@ mod passes;
 mod put;
 mod rotation;
 mod trust;
+mod values;
 mod watch;
 
 use std::fmt::Display;
 
+use bytes::Bytes;
 use cairn_json::read;
 use cairn_ledger::hash::Hash;
 use cairn_proto::schema::Described;
@@ -107,6 +115,14 @@ impl<M: Message + Default + Described> Answer<M> {
         let bytes = read::answer(M::schema(), fields);
         answer.message = M::decode(&bytes.map_err(|why| answer.unproven(why, false))?[..])?;
         Ok(answer)
+    }
+
+    /// Reads a response in Protocol Buffers. The fields of bytes share its memory.
+    fn decode(bytes: Bytes) -> Result<Answer<M>, JsError> {
+        Ok(Answer {
+            message: M::decode(bytes)?,
+            unknown: None,
+        })
     }
 
     /// The error if the answer does not verify. Without what is unknown, its hashes are other ones.

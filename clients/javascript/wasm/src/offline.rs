@@ -5,6 +5,7 @@ use cairn_ledger::apps::kv;
 use cairn_ledger::apps::lottery::check::Opening;
 use cairn_ledger::data::transaction;
 use cairn_ledger::encoding::canonical;
+use cairn_ledger::hash::Hash;
 use cairn_ledger::verify::facts::ReadingTime;
 use cairn_ledger::{entry, hash};
 use cairn_proto::v1::{self, SignaturePurpose};
@@ -49,13 +50,19 @@ pub fn hash_document(document: &[u8]) -> String {
     hash::plain(document).to_string()
 }
 
+/// The hash of a name in the register of the author with this id.
+#[wasm_bindgen(js_name = hashName)]
+pub fn hash_name(author: &str, name: &str) -> Result<String, JsError> {
+    Ok(kv::name_hash(&id("the author's id", author)?.0, name).to_string())
+}
+
 /// The public key of 32 secret bytes, in hex.
 #[wasm_bindgen(js_name = publicKey)]
 pub fn public_key(secret: &[u8]) -> Result<String, JsError> {
     Ok(hex::encode(key(secret)?.verifying_key().as_bytes()))
 }
 
-fn read(draft: &str) -> Result<v1::SignedEntry, JsError> {
+pub(crate) fn read(draft: &str) -> Result<v1::SignedEntry, JsError> {
     Ok(entry::read_draft(draft.as_bytes())?)
 }
 
@@ -81,6 +88,15 @@ pub fn show_entry(draft: &str) -> Result<String, JsError> {
 pub fn approve(file: &str, chain_id: &str, secret: &[u8]) -> Result<String, JsError> {
     let mut entry = read(file)?;
     let pinned = id("the chain id", chain_id)?;
+    check_draft(&pinned, &entry)?;
+    let key = key(secret)?;
+    let signature = entry::sign(&key, &pinned, SignaturePurpose::Approval, &entry.envelope);
+    add_signature(&mut entry, signature);
+    Ok(draft(&entry))
+}
+
+/// Checks that a draft is for this ledger, and has the body and the values that were signed.
+pub(crate) fn check_draft(pinned: &Hash, entry: &v1::SignedEntry) -> Result<(), JsError> {
     let envelope: v1::Envelope = canonical::decode(&entry.envelope)?;
     if envelope.chain_id != pinned.to_bytes() {
         return Err(JsError::new(
@@ -99,13 +115,15 @@ pub fn approve(file: &str, chain_id: &str, secret: &[u8]) -> Result<String, JsEr
             JsError::new(&format!("the draft is invalid: {}", rejection.detail))
         })?;
     }
-    let key = key(secret)?;
-    let signature = entry::sign(&key, &pinned, SignaturePurpose::Approval, &entry.envelope);
+    Ok(())
+}
+
+/// Adds a signature, unless its key has signed already.
+pub(crate) fn add_signature(entry: &mut v1::SignedEntry, signature: v1::Signature) {
     let mut signed = entry.signatures.iter();
     if !signed.any(|known| known.public_key == signature.public_key) {
         entry.signatures.push(signature);
     }
     let order = |s: &v1::Signature| (s.public_key.clone(), s.purpose);
     entry.signatures.sort_by_key(order);
-    Ok(draft(&entry))
 }

@@ -4,9 +4,11 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use cairn_ledger::apps::kv::Put;
-use cairn_ledger::apps::kv::decide::Write;
+use cairn_ledger::apps::kv::decide::{self, Write};
 use cairn_ledger::chain::Chain;
+use cairn_ledger::hash;
 use cairn_ledger::verify::{self, VerifiedValue};
+use cairn_proto::v1;
 use cairn_writes::Intent;
 use cairn_writes::{
     Freshness, Goal, Mode, Options, PutError, Report, Request, Response, StopCause, Stopped,
@@ -23,10 +25,13 @@ use crate::offline::draft;
 use crate::rotation::{FoundEntries, search_json};
 use crate::{error_of, key, object};
 
-/// The values of a call, in the caller's order.
+/// The writes of a call in the caller's order, and the conditions.
 #[wasm_bindgen]
 #[derive(Default)]
-pub struct PutValues(Vec<Write>);
+pub struct PutValues {
+    writes: Vec<Write>,
+    conditions: Vec<(String, u64)>,
+}
 
 #[wasm_bindgen]
 impl PutValues {
@@ -38,12 +43,25 @@ impl PutValues {
 
     /// Adds a value.
     pub fn add(&mut self, name: String, value: Vec<u8>, is_public: bool, if_version: Option<f64>) {
-        self.0.push(Write::from(Put {
+        self.writes.push(Write::from(Put {
             name,
             value: value.into(),
             is_public,
             if_version: if_version.map(|version| version as u64),
         }));
+    }
+
+    /// Adds the deletion of a name.
+    #[wasm_bindgen(js_name = addDeletion)]
+    pub fn add_deletion(&mut self, name: String, reason: String, if_version: Option<f64>) {
+        let if_version = if_version.map(|version| version as u64);
+        self.writes.push(Write::deletion(name, reason, if_version));
+    }
+
+    /// Requires the version of a name.
+    #[wasm_bindgen(js_name = addCondition)]
+    pub fn add_condition(&mut self, name: String, version: f64) {
+        self.conditions.push((name, version as u64));
     }
 }
 
@@ -105,6 +123,8 @@ pub struct PutCall {
     machine: OwnedMachine,
     /// The reads that are in progress.
     reads: BTreeMap<Ticket, Request>,
+    /// The draft files of the last submission. As JSON, they would be escaped and parsed again.
+    files: Vec<String>,
 }
 
 #[wasm_bindgen]
@@ -121,9 +141,12 @@ impl PutCall {
     ) -> Result<PutCall, JsError> {
         let options = read_options(options)?;
         let seed = seed.try_into()?;
+        let mut writes = std::mem::take(&mut values.writes);
+        decide::add_conditions(&mut writes, std::mem::take(&mut values.conditions))
+            .map_err(|why| error_of("Usage", "", why))?;
         let inputs = Inputs {
             chain: known.pinned.chain().clone(),
-            writes: std::mem::take(&mut values.0),
+            writes,
             key: key(secret)?,
         };
         let machine = OwnedMachine::try_new(inputs, |Inputs { chain, writes, key }| {
@@ -136,6 +159,7 @@ impl PutCall {
         Ok(PutCall {
             machine,
             reads: BTreeMap::new(),
+            files: Vec::new(),
         })
     }
 
@@ -147,11 +171,20 @@ impl PutCall {
             .with_dependent_mut(|_, machine| machine.next_request(now_ms as u64))?;
         let mut shown = request_json(&request);
         shown["ticket"] = ticket.into();
+        if let Request::Submit(entries) = &request {
+            self.files = entries.iter().map(draft).collect();
+        }
         if let Some(freshness) = freshness(&request) {
             shown["isCurrent"] = freshness.is_current.into();
             self.reads.insert(ticket, request);
         }
         Some(shown.to_string())
+    }
+
+    /// The draft files of the submission that `nextRequest` has just returned.
+    #[wasm_bindgen(js_name = takeFiles)]
+    pub fn take_files(&mut self) -> Vec<String> {
+        std::mem::take(&mut self.files)
     }
 
     /// Whether a value of the map is recent enough for its request.
@@ -327,7 +360,8 @@ fn request_json(request: &Request) -> Value {
         Request::Search(search, _) => json!({ "kind": "search", "search": search_json(search) }),
         Request::Entry(id) => json!({ "kind": "entry", "entryId": id.to_string() }),
         Request::Submit(entries) => {
-            json!({ "kind": "submit", "files": Vec::from_iter(entries.iter().map(draft)) })
+            let id = |entry: &v1::SignedEntry| hash::plain(&entry.envelope).to_string();
+            json!({ "kind": "submit", "entryIds": Vec::from_iter(entries.iter().map(id)) })
         }
     }
 }

@@ -1,7 +1,6 @@
 //! Verifies the responses that the ledger's `Follower` asks for. `watch.ts` fetches them.
 
 use cairn_json::write;
-use cairn_ledger::engine::index;
 use cairn_ledger::verify::facts::watch::{Follower, MapKey, Step, WatchError};
 use cairn_proto::schema::Described as _;
 use cairn_proto::v1;
@@ -118,19 +117,15 @@ impl Watcher {
         search: usize,
         response: &str,
     ) -> Result<String, JsError> {
-        let response = Answer::<v1::ListLeavesResponse>::read(response)?;
-        let member = self.follower.checkpoint().and_then(|checkpoint| {
-            index::verify(
-                known.pinned.epochs().set(checkpoint.header().epoch)?,
-                &known.pinned.chain().id,
-                checkpoint.log_root(),
-                self.searches.get(search)?,
-                &response.message,
-            )
-        });
-        let unsigned =
-            || response.unproven("no member has signed the response of the index", false);
-        Ok(member.ok_or_else(unsigned)?.institution.clone())
+        let round = self.follower.checkpoint().zip(self.searches.get(search));
+        let (checkpoint, request) = round.ok_or_else(|| JsError::new("there is no such search"))?;
+        indexes::signer_of_leaves(known, checkpoint, request, response)
+    }
+
+    /// The leaf up to which this round needs the indexes or the whole log.
+    #[wasm_bindgen(getter, js_name = unprovenEnd)]
+    pub fn unproven_end(&self) -> f64 {
+        self.follower.unproven_end() as f64
     }
 
     /// Takes JSON arrays with the leaves of each verified response, and with the institutions of each search.
