@@ -2,13 +2,13 @@
 //!
 //! Authors and keys are given by their numbers. An author's id is the key with the author's own number.
 
-use bytes::Bytes;
-use cairn_ledger::apps::kv::{self, Put, Writer};
+use cairn_ledger::apps::kv::decide::{Action, Write};
+use cairn_ledger::apps::kv::{self, Writer};
 use cairn_ledger::data::admission::{self, Admitted};
 use cairn_ledger::data::map;
 use cairn_ledger::data::state::StateRead;
 use cairn_ledger::encoding::canonical;
-use cairn_ledger::entry;
+use cairn_ledger::entry::{self, Draft};
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, EntryKind};
 use ed25519_dalek::SigningKey;
@@ -30,8 +30,8 @@ pub struct RegisterWrite {
     /// `NAMED_VALUE`, which has one put, or `TRANSACTION`.
     pub kind: EntryKind,
     pub author: u64,
-    /// Each has its `if_version`.
-    pub puts: Vec<Put>,
+    /// The puts, deletions and conditions. Each has its `if_version`.
+    pub writes: Vec<Write>,
 }
 
 pub fn author_id(author: u64) -> Hash {
@@ -51,16 +51,15 @@ pub fn signers_for(author: u64) -> Vec<u64> {
     }
 }
 
-/// The latest version of a name in `state`. `None`: the state cannot be read.
-pub(crate) fn latest_version(state: &dyn StateRead, author: u64, name: &str) -> Option<u64> {
+/// The latest state of a name, which has version 0 if the name was never written. `None`: `state` cannot be read.
+pub(crate) fn latest_state(state: &dyn StateRead, author: u64, name: &str) -> Option<v1::KvState> {
     let latest = map::get(state, &kv::latest_key(&name_hash(author, name))).ok()?;
-    let latest: v1::KvState = canonical::decode(&latest.unwrap_or_default()).ok()?;
-    Some(latest.version)
+    canonical::decode(&latest.unwrap_or_default()).ok()
 }
 
 /// A value that [`marked_values_in`] finds.
-pub(crate) fn marked_value(number: u64) -> Bytes {
-    format!("{MARKER}{number:016x}").into()
+pub(crate) fn marked_value(number: u64) -> String {
+    format!("{MARKER}{number:016x}")
 }
 
 /// The number of each marked value in `bytes`.
@@ -69,6 +68,27 @@ pub(crate) fn marked_values_in(bytes: &[u8]) -> impl Iterator<Item = u64> {
         let digits = bytes[start + MARKER.len()..].get(..16)?;
         u64::from_str_radix(str::from_utf8(digits).ok()?, 16).ok()
     })
+}
+
+fn transaction(writer: &Writer<'_>, write: &RegisterWrite) -> Draft {
+    let mut prepared = Vec::new();
+    let mut conditions = Vec::new();
+    for Write { put, action, .. } in &write.writes {
+        let version = put.if_version.unwrap();
+        match action {
+            Action::Put => prepared.push(writer.prepare(put, version + 1).unwrap()),
+            Action::Delete { reason } => {
+                let deletion =
+                    writer.prepare_deletion(&put.name, reason, put.is_public, version + 1);
+                prepared.push(deletion.unwrap());
+            }
+            Action::Check => conditions.push(v1::Condition {
+                name_hash: name_hash(write.author, &put.name).to_bytes(),
+                version,
+            }),
+        }
+    }
+    kv::transaction_with(prepared, conditions)
 }
 
 impl Ledger {
@@ -81,15 +101,18 @@ impl Ledger {
     pub fn sign_write(&self, write: &RegisterWrite, keys: &[u64], nonce: u64) -> Admitted {
         let keys = Vec::from_iter(keys.iter().copied().map(key));
         let author = author_id(write.author);
-        let version = |put: &Put| put.if_version.unwrap() + 1;
         let mut draft = if write.kind == EntryKind::Transaction {
             let writer = Writer::new(self.chain.id, author, &keys[0]);
-            let prepare = |put| writer.prepare(put, version(put)).unwrap();
-            kv::transaction(write.puts.iter().map(prepare).collect())
+            transaction(&writer, write)
         } else {
-            let put = &write.puts[0];
-            put.draft(&self.chain.id, &author.0, &keys[0], version(put))
-                .unwrap()
+            let put = &write.writes[0].put;
+            put.draft(
+                &self.chain.id,
+                &author.0,
+                &keys[0],
+                put.if_version.unwrap() + 1,
+            )
+            .unwrap()
         };
         draft.nonce = u128::from(nonce).to_be_bytes();
         draft.not_after_ms = EPOCH_MS + LIFETIME_MS / 2;

@@ -25,11 +25,11 @@ pub struct Call {
 pub enum Action {
     /// A read of one or more names from one state.
     Read(Vec<Seen>),
-    /// A put or a transaction.
+    /// A put, a deletion or a transaction.
     Write {
         /// Identifies the request. Only calls with the same idempotency key have the same number.
         request: u64,
-        /// All of them take effect, or none.
+        /// All of them take effect, or none. Conditions come last.
         writes: Vec<Write>,
         /// What the client was told.
         outcome: Outcome,
@@ -41,21 +41,42 @@ pub enum Action {
 pub struct Seen {
     /// The name.
     pub name: String,
-    /// 0 if the name has no value.
+    /// 0 if the name was never written.
     pub version: u64,
-    /// Empty if the name has no value.
-    pub value: String,
+    /// `None` if the name was never written, or is deleted.
+    pub value: Option<String>,
 }
 
-/// A new value for a name.
+/// What a request does with one name.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Write {
     /// The name.
     pub name: String,
-    /// The value.
-    pub value: String,
+    /// What becomes of the name.
+    pub change: Change,
     /// The version that the name must have.
     pub if_version: Option<u64>,
+}
+
+/// What becomes of a name.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Change {
+    /// The next version has this value.
+    Put(String),
+    /// The next version deletes the name.
+    Delete,
+    /// The name keeps its version, which is only a condition for the other writes.
+    Check,
+}
+
+impl Change {
+    /// The value that is put.
+    pub fn value(&self) -> Option<&str> {
+        match self {
+            Change::Put(value) => Some(value),
+            Change::Delete | Change::Check => None,
+        }
+    }
 }
 
 /// What a client was told about a write. Entry ids are in hexadecimal.
@@ -63,7 +84,7 @@ pub struct Write {
 pub enum Outcome {
     /// The entry with this id has written the values.
     Succeeded(String),
-    /// The names already had the values, and nothing was recorded.
+    /// Nothing was recorded, because the names already had the values, or there was no value to delete.
     Unchanged,
     /// The write failed, because a name did not have the expected version, or another write came first.
     Conflict,
@@ -130,7 +151,7 @@ impl fmt::Display for Call {
                 outcome,
             } => {
                 let writes = comma_separated(writes);
-                write!(out, "request {request}, put {writes}: {outcome}")
+                write!(out, "request {request}, {writes}: {outcome}")
             }
         }
     }
@@ -143,13 +164,20 @@ impl fmt::Display for Seen {
             version,
             value,
         } = self;
-        write!(out, "{name} = {value:?} (version {version})")
+        match value {
+            Some(value) => write!(out, "{name} = {value:?} (version {version})"),
+            None => write!(out, "{name} without a value (version {version})"),
+        }
     }
 }
 
 impl fmt::Display for Write {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(out, "{} = {:?}", self.name, self.value)?;
+        match &self.change {
+            Change::Put(value) => write!(out, "put {} = {value:?}", self.name)?,
+            Change::Delete => write!(out, "delete {}", self.name)?,
+            Change::Check => write!(out, "check {}", self.name)?,
+        }
         match self.if_version {
             Some(version) => write!(out, " if version {version}"),
             None => Ok(()),

@@ -6,7 +6,8 @@
 //! - A write that **succeeded** took effect exactly once, between the start and the end of the call.
 //! - A write that **failed** never took effect.
 //! - A write with an **unknown** outcome took effect at most once, at any time after the start of the call.
-//! - A read, a conflict and a put that recorded nothing all reflect one state that was current during the call.
+//! - A read, a conflict and a write that recorded nothing all reflect one state that was current during the call.
+//! - All conditions of a write held in the state just before its entry.
 //!
 //! A general linearizability checker searches for an order of the writes. That search is exponential in the number of
 //! unknown outcomes, and cannot tell whose write a reader has seen if two clients write equal values. Here the log gives
@@ -33,7 +34,7 @@ mod tests;
 mod violation;
 mod workload;
 
-pub use self::call::{Action, Call, Outcome, Recorder, Seen, Write};
+pub use self::call::{Action, Call, Change, Outcome, Recorder, Seen, Write};
 pub use self::log::LogEntry;
 pub use self::outcomes::Summary;
 pub use self::violation::{Rule, Violation};

@@ -5,22 +5,22 @@
 
 use std::collections::HashMap;
 
-use crate::call::{Seen, Write, comma_separated, short_id};
+use crate::call::{Change, Seen, Write, comma_separated, short_id};
 
 /// An accepted entry that writes to the register.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LogEntry {
     /// The entry id, in hexadecimal.
     pub id: String,
-    /// Each name with its new value.
-    pub values: Vec<(String, String)>,
+    /// Each name with its new value, or with `None` if the entry deletes the name.
+    pub values: Vec<(String, Option<String>)>,
 }
 
 pub(crate) struct Log<'a> {
     entries: &'a [LogEntry],
     positions: HashMap<&'a str, usize>,
     /// By name, the position and the value of each version.
-    versions: HashMap<&'a str, Vec<(usize, &'a str)>>,
+    versions: HashMap<&'a str, Vec<(usize, Option<&'a str>)>>,
 }
 
 impl<'a> Log<'a> {
@@ -32,7 +32,7 @@ impl<'a> Log<'a> {
             positions.entry(entry.id.as_str()).or_insert(position);
             for (name, value) in &entry.values {
                 let versions = versions.entry(name.as_str()).or_default();
-                versions.push((position, value.as_str()));
+                versions.push((position, value.as_deref()));
             }
         }
         Log {
@@ -52,10 +52,10 @@ impl<'a> Log<'a> {
     }
 
     /// The latest version of a name in `state`, and its value.
-    pub(crate) fn latest(&self, state: usize, name: &str) -> (u64, &'a str) {
+    pub(crate) fn latest(&self, state: usize, name: &str) -> (u64, Option<&'a str>) {
         let versions = self.versions.get(name).map_or(&[][..], Vec::as_slice);
         let count = versions.partition_point(|(position, _)| *position <= state);
-        let value = versions[..count].last().map_or("", |(_, value)| value);
+        let value = versions[..count].last().and_then(|(_, value)| *value);
         (count as u64, value)
     }
 
@@ -67,15 +67,22 @@ impl<'a> Log<'a> {
         })
     }
 
-    /// Whether the entry at `position` does exactly what `writes` request.
+    /// Whether the entry at `position` does exactly what `writes` request, and deletes only names with a value.
     pub(crate) fn performs(&self, position: usize, writes: &[Write]) -> bool {
         let values = &self.entries[position - 1].values;
         let is_written = |write: &Write| {
+            let (_, replaced) = self.latest(position - 1, &write.name);
+            if write.change == Change::Delete && replaced.is_none() {
+                return false;
+            }
             let mut values = values.iter();
-            values.any(|(name, value)| *name == write.name && *value == write.value)
+            values.any(|(name, value)| {
+                *name == write.name && value.as_deref() == write.change.value()
+            })
         };
-        values.len() == writes.len()
-            && writes.iter().all(is_written)
+        let mut changes = writes.iter().filter(|write| write.change != Change::Check);
+        values.len() == changes.clone().count()
+            && changes.all(is_written)
             && self.has_expected_versions(position - 1, writes)
     }
 
@@ -90,7 +97,7 @@ impl<'a> Log<'a> {
             Seen {
                 name: name.clone(),
                 version,
-                value: value.to_owned(),
+                value: value.map(str::to_owned),
             }
         }))
     }

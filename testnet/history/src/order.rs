@@ -54,7 +54,7 @@ pub(crate) fn check(calls: &[Call], log: &Log<'_>, positions: &Positions) -> Res
                 let names = seen.iter().map(|seen| &seen.name);
                 oldest_match(call, names, log, floor, |state| {
                     seen.iter().all(|seen| {
-                        log.latest(state, &seen.name) == (seen.version, seen.value.as_str())
+                        log.latest(state, &seen.name) == (seen.version, seen.value.as_deref())
                     })
                 })?
             }
@@ -66,14 +66,14 @@ pub(crate) fn check(calls: &[Call], log: &Log<'_>, positions: &Positions) -> Res
                 let names = writes.iter().map(|write| &write.name);
                 match outcome {
                     Outcome::Failed(_) => 0,
-                    // A put without a condition has lost a race. The caller learns nothing about the state.
+                    // A write without a condition has lost a race. The caller learns nothing about the state.
                     Outcome::Conflict if writes.iter().all(|write| write.if_version.is_none()) => 0,
                     Outcome::Conflict => oldest_match(call, names, log, floor, |state| {
                         !log.has_expected_versions(state, writes)
                     })?,
                     Outcome::Unchanged => oldest_match(call, names, log, floor, |state| {
                         let mut writes = writes.iter();
-                        writes.all(|write| log.latest(state, &write.name).1 == write.value)
+                        writes.all(|write| log.latest(state, &write.name).1 == write.change.value())
                     })?,
                     Outcome::Succeeded(_) | Outcome::Unknown(_) | Outcome::Killed => {
                         let Some(&position) = positions.get(request) else {

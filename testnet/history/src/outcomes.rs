@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use crate::call::{Action, Call, Outcome, Write};
+use crate::call::{Action, Call, Change, Outcome, Write};
 use crate::log::Log;
 use crate::violation::{Rule, Violation};
 
@@ -160,7 +160,11 @@ pub struct Summary {
     pub reads: usize,
     /// Writes that succeeded with an entry.
     pub succeeded: usize,
-    /// Puts that recorded nothing.
+    /// Those among them that deleted a name.
+    pub deletions: usize,
+    /// Those among them with a condition on a name that they did not write.
+    pub conditions: usize,
+    /// Writes that recorded nothing.
     pub unchanged: usize,
     /// Writes that failed with a conflict.
     pub conflicts: usize,
@@ -185,7 +189,12 @@ impl Summary {
         for write in writes {
             summary.repetitions += usize::from(!requests.insert(write.request));
             match write.outcome {
-                Outcome::Succeeded(_) => summary.succeeded += 1,
+                Outcome::Succeeded(_) => {
+                    let has = |change| write.writes.iter().any(|row| row.change == change);
+                    summary.succeeded += 1;
+                    summary.deletions += usize::from(has(Change::Delete));
+                    summary.conditions += usize::from(has(Change::Check));
+                }
                 Outcome::Unchanged => summary.unchanged += 1,
                 Outcome::Conflict => summary.conflicts += 1,
                 Outcome::Failed(_) => summary.failed += 1,
@@ -204,10 +213,12 @@ impl fmt::Display for Summary {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(
             out,
-            "reads: {}, succeeded: {}, unchanged: {}, conflicts: {}, other failures: {}, unknown: {} (took effect: {}), \
-             repetitions: {}",
+            "reads: {}, succeeded: {} (deletions: {}, with a condition: {}), unchanged: {}, conflicts: {}, \
+             other failures: {}, unknown: {} (took effect: {}), repetitions: {}",
             self.reads,
             self.succeeded,
+            self.deletions,
+            self.conditions,
             self.unchanged,
             self.conflicts,
             self.failed,

@@ -13,22 +13,34 @@ fn call(seconds: Range<u64>, action: Action) -> Call {
     }
 }
 
+/// An empty text stands for a name without a value.
 fn read(seconds: Range<u64>, seen: &[(&str, u64, &str)]) -> Call {
     let seen = seen.iter().map(|&(name, version, value)| Seen {
         name: name.to_owned(),
         version,
-        value: value.to_owned(),
+        value: (!value.is_empty()).then(|| value.to_owned()),
     });
     call(seconds, Action::Read(seen.collect()))
 }
 
-/// A name, a value and an expected version.
+/// A name, a value and an expected version. The value may also be `DELETE` or `CHECK`.
 type Row<'a> = (&'a str, &'a str, Option<u64>);
+
+const DELETE: &str = "(delete)";
+const CHECK: &str = "(check)";
+
+fn change(value: &str) -> Change {
+    match value {
+        DELETE => Change::Delete,
+        CHECK => Change::Check,
+        value => Change::Put(value.to_owned()),
+    }
+}
 
 fn put(seconds: Range<u64>, request: u64, rows: &[Row<'_>], outcome: Outcome) -> Call {
     let writes = rows.iter().map(|&(name, value, if_version)| Write {
         name: name.to_owned(),
-        value: value.to_owned(),
+        change: change(value),
         if_version,
     });
     let action = Action::Write {
@@ -40,7 +52,9 @@ fn put(seconds: Range<u64>, request: u64, rows: &[Row<'_>], outcome: Outcome) ->
 }
 
 fn entry(id: &str, rows: &[Row<'_>]) -> LogEntry {
-    let values = rows.iter().map(|row| (row.0.to_owned(), row.1.to_owned()));
+    let values = rows
+        .iter()
+        .map(|&(name, value, _)| (name.to_owned(), change(value).value().map(str::to_owned)));
     LogEntry {
         id: id.to_owned(),
         values: values.collect(),
@@ -63,6 +77,7 @@ const FIRST: &[Row<'_>] = &[("n", "1", Some(0))];
 const SECOND: &[Row<'_>] = &[("n", "2", Some(1))];
 const ON: &[Row<'_>] = &[("flag", "on", None)];
 const OFF: &[Row<'_>] = &[("flag", "off", None)];
+const UNSET: &[Row<'_>] = &[("flag", DELETE, None)];
 
 #[test]
 fn of_two_equal_increments_only_one_succeeds() {
@@ -206,6 +221,96 @@ fn a_conflict_and_an_unchanged_value_rest_on_a_current_state() {
     assert_eq!(with(stale), Some(Rule::StaleResponse));
 }
 
+/// The rule that `last` breaks after the flag was set and then deleted.
+fn broken_after_deletion(last: Call, log: &[LogEntry]) -> Option<Rule> {
+    let calls = [
+        put(0..1, 1, ON, succeeded("a")),
+        put(2..3, 2, UNSET, succeeded("b")),
+        last,
+    ];
+    broken(&calls, log)
+}
+
+#[test]
+fn a_deletion_is_never_lost() {
+    let log = [entry("a", ON), entry("b", UNSET)];
+    let deleted = || read(4..5, &[("flag", 2, "")]);
+    assert_eq!(broken_after_deletion(deleted(), &log), None);
+    assert_eq!(
+        broken_after_deletion(deleted(), &log[..1]),
+        Some(Rule::LostWrite)
+    );
+    let kept = [entry("a", ON), entry("b", ON)];
+    assert_eq!(
+        broken_after_deletion(deleted(), &kept),
+        Some(Rule::WrongEntry)
+    );
+
+    let dropped = [
+        put(0..1, 1, ON, succeeded("a")),
+        put(2..3, 2, UNSET, Unchanged),
+    ];
+    assert_eq!(broken(&dropped, &log[..1]), Some(Rule::StaleResponse));
+}
+
+#[test]
+fn a_deleted_name_is_deleted_only_once() {
+    let log = [entry("a", ON), entry("b", UNSET), entry("c", UNSET)];
+    let again = |outcome| put(4..5, 3, UNSET, outcome);
+    assert_eq!(broken_after_deletion(again(Unchanged), &log[..2]), None);
+    assert_eq!(
+        broken_after_deletion(again(succeeded("c")), &log),
+        Some(Rule::WrongEntry)
+    );
+}
+
+#[test]
+fn only_a_new_write_brings_back_a_deleted_name() {
+    let log = [entry("a", ON), entry("b", UNSET), entry("c", ON)];
+    for (last, rule) in [
+        (read(4..5, &[("flag", 1, "on")]), Rule::StaleResponse),
+        (read(4..5, &[("flag", 2, "on")]), Rule::ImpossibleResponse),
+        (read(4..5, &[("flag", 0, "")]), Rule::StaleResponse),
+        (put(4..5, 3, ON, Unchanged), Rule::StaleResponse),
+    ] {
+        assert_eq!(broken_after_deletion(last, &log[..2]), Some(rule));
+    }
+    let with = |last| broken_after_deletion(last, &log);
+    assert_eq!(
+        with(read(4..5, &[("flag", 3, "on")])),
+        Some(Rule::FailedWriteTookEffect)
+    );
+    assert_eq!(
+        with(put(4..5, 1, ON, succeeded("c"))),
+        Some(Rule::WrittenTwice)
+    );
+    let create = |version| put(4..5, 3, &[("flag", "on", Some(version))], succeeded("c"));
+    assert_eq!(with(create(2)), None);
+    assert_eq!(with(create(0)), Some(Rule::WrongEntry));
+}
+
+#[test]
+fn a_write_succeeds_only_if_its_conditions_hold_and_conflicts_only_if_one_does_not() {
+    let log = [entry("a", ON), entry("b", UNSET), entry("c", FIRST)];
+    let guarded =
+        |name, version, outcome| put(4..5, 3, &[FIRST[0], (name, CHECK, Some(version))], outcome);
+    for (name, version) in [("flag", 2), ("other", 0)] {
+        let written = guarded(name, version, succeeded("c"));
+        assert_eq!(broken_after_deletion(written, &log), None);
+    }
+    for (name, version) in [("flag", 0), ("flag", 1), ("flag", 3), ("other", 1)] {
+        let written = guarded(name, version, succeeded("c"));
+        assert_eq!(broken_after_deletion(written, &log), Some(Rule::WrongEntry));
+        let refused = guarded(name, version, Conflict);
+        assert_eq!(broken_after_deletion(refused, &log[..2]), None);
+    }
+    let refused = guarded("flag", 2, Conflict);
+    assert_eq!(
+        broken_after_deletion(refused, &log[..2]),
+        Some(Rule::StaleResponse)
+    );
+}
+
 #[test]
 fn a_report_shows_the_two_calls_that_disagree() {
     let calls = [
@@ -216,7 +321,7 @@ fn a_report_shows_the_two_calls_that_disagree() {
     let report = check(&calls, &[entry("a", FIRST)]).map_err(|violation| violation.to_string());
     let expected = r#"a response misses a write that had already taken effect
   0.000 s to 1.000 s, client: request 1, put n = "1" if version 0: succeeded with entry a
-  4.000 s to 5.000 s, client: read n = "" (version 0)
+  4.000 s to 5.000 s, client: read n without a value (version 0)
   when the last of these calls began, the log had at least: n = "1" (version 1)"#;
     assert_eq!(report, Err(expected.to_owned()));
 }

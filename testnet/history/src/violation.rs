@@ -9,7 +9,7 @@ pub enum Rule {
     LostWrite,
     /// A write with an expected version succeeded without an entry of its own.
     NotOwnEntry,
-    /// A request's entry has other values, or replaces other versions, than requested.
+    /// A request's entry differs from the request, or was accepted although a condition did not hold.
     WrongEntry,
     /// A request took effect twice.
     WrittenTwice,

@@ -4,18 +4,19 @@ use std::collections::BTreeSet;
 
 use cairn_consensus::Core;
 use cairn_ledger::apps::kv::Put;
+use cairn_ledger::apps::kv::decide::Write;
 use cairn_ledger::data::admission::Admitted;
 use cairn_ledger::data::records::erased::{self, ValueId};
 use cairn_ledger::data::state::StateRead;
 use cairn_ledger::data::transaction;
-use cairn_ledger::edition::TRANSACTIONS;
+use cairn_ledger::edition::{DELETIONS, TRANSACTIONS};
 use cairn_ledger::runtime::signers;
 use cairn_proto::v1::{self, EntryKind};
 
 use super::Storm;
 use crate::notes::Mark;
 use crate::registers::{
-    APPROVED_AUTHOR, PLAIN_AUTHOR, RegisterWrite, author_id, latest_version, marked_value,
+    APPROVED_AUTHOR, PLAIN_AUTHOR, RegisterWrite, author_id, latest_state, marked_value,
     marked_values_in, signers_for,
 };
 use crate::world::locked;
@@ -28,7 +29,8 @@ impl Storm {
     pub(super) fn write_registers(&mut self) -> Option<()> {
         let (_, core) = self.any_running()?;
         let state = core.applied_state().ok()?;
-        let has_transactions = TRANSACTIONS.is_in(core.status().rules.rules_version);
+        let edition = core.status().rules.rules_version;
+        let has_transactions = TRANSACTIONS.is_in(edition);
         let approved_author = signers::author(&state, &author_id(APPROVED_AUTHOR).0).ok()?;
         if has_transactions && approved_author.is_none() {
             let ledger = &self.world.ledger;
@@ -47,7 +49,7 @@ impl Storm {
             } else {
                 EntryKind::NamedValue
             };
-            let write = self.next_write(&state, kind, author)?;
+            let write = self.next_write(&state, edition, kind, author)?;
             let ledger = &self.world.ledger;
             let entry = ledger.sign_write(&write, &signers_for(author), self.rng.next());
             self.note_values(&entry);
@@ -56,10 +58,11 @@ impl Storm {
         Some(())
     }
 
-    /// Its values are all public, all restricted, or mixed.
+    /// Its values are all public, all restricted, or mixed. A deletion has a marked value as its reason.
     fn next_write(
         &self,
         state: &dyn StateRead,
+        edition: u32,
         kind: EntryKind,
         author: u64,
     ) -> Option<RegisterWrite> {
@@ -69,17 +72,32 @@ impl Storm {
         };
         let first = self.rng.between(0, 3);
         let public_share = *self.rng.pick(&[0, 500, 1_000])?;
-        let put = |number| {
+        let may_delete = kind == EntryKind::Transaction && DELETIONS.is_in(edition);
+        let write = |number| {
             let name = format!("licence {}", number % NAMES);
-            Some(Put {
-                if_version: Some(latest_version(state, author, &name)?),
+            let latest = latest_state(state, author, &name)?;
+            let has_value = latest.version > 0 && !latest.deleted;
+            let random = self.rng.next();
+            let is_public = self.rng.per_mille(public_share);
+            if may_delete && has_value && random.is_multiple_of(4) {
+                let mut deletion =
+                    Write::deletion(name, marked_value(random), Some(latest.version));
+                deletion.put.is_public = is_public;
+                return Some(deletion);
+            }
+            Some(Write::from(Put {
                 name,
-                value: marked_value(self.rng.next()),
-                is_public: self.rng.per_mille(public_share),
-            })
+                value: marked_value(random).into(),
+                is_public,
+                if_version: Some(latest.version),
+            }))
         };
-        let puts = (first..first + count).map(put).collect::<Option<_>>()?;
-        Some(RegisterWrite { kind, author, puts })
+        let writes = (first..first + count).map(write).collect::<Option<_>>()?;
+        Some(RegisterWrite {
+            kind,
+            author,
+            writes,
+        })
     }
 
     fn note_values(&self, entry: &Admitted) {

@@ -7,6 +7,7 @@ use std::rc::Rc;
 
 use anyhow::{Context as _, ensure};
 use bytes::Bytes;
+use cairn_ledger::apps::kv::decide::Write;
 use cairn_ledger::apps::kv::prove::Source;
 use cairn_ledger::apps::kv::{self, Put, latest_key};
 use cairn_ledger::chain::NEWEST_RULES;
@@ -20,7 +21,7 @@ use cairn_ledger::encoding::canonical;
 use cairn_ledger::engine::apply::{self, Place, Proposal, RuleCaches};
 use cairn_ledger::engine::index::{Index, names};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::verify::{self, Content, Version};
+use cairn_ledger::verify::{self, Content, DeletionReason, Version};
 use cairn_proto::v1::{self, EntryKind};
 use cairn_sim::fixture::{EPOCH_MS, GRANTERS, Ledger};
 use cairn_sim::registers::{
@@ -31,11 +32,13 @@ use prost::Message as _;
 use super::{Target, fn_target, require};
 
 const MEMBERS: [u64; 3] = [1, 2, 3];
-/// The names that are read. The last one has no value.
-const NAMES: [(u64, &str); 5] = [
+/// The names that are read. "3" and "6" are deleted, and the last name was never written.
+const NAMES: [(u64, &str); 7] = [
     (PLAIN_AUTHOR, "0"),
     (PLAIN_AUTHOR, "1"),
     (PLAIN_AUTHOR, "2"),
+    (PLAIN_AUTHOR, "3"),
+    (PLAIN_AUTHOR, "6"),
     (APPROVED_AUTHOR, "0"),
     (APPROVED_AUTHOR, "2"),
 ];
@@ -61,17 +64,22 @@ pub fn all() -> anyhow::Result<Vec<Box<dyn Target>>> {
     ])
 }
 
-/// A history with both kinds of entry, a transaction of two segments, an approval and an erased value.
+/// A history with both kinds of entry, a transaction of two segments, an approval, an erased value, a public and a
+/// restricted deletion, and conditions.
 fn entries(ledger: &Ledger) -> Vec<Admitted> {
     let write = |kind, author, count: u64, rewritten: u64| {
         let put = |number: u64| Put {
             name: number.to_string(),
             value: format!("value {number} of {count}").into(),
-            is_public: number % 3 == 1 || number > 2,
+            is_public: number == 1 || number > 3,
             if_version: Some((number < rewritten).into()),
         };
-        let puts = (0..count).map(put).collect();
-        let write = RegisterWrite { kind, author, puts };
+        let writes = (0..count).map(put).map(Write::from).collect();
+        let write = RegisterWrite {
+            kind,
+            author,
+            writes,
+        };
         ledger.sign_write(&write, &signers_for(author), count)
     };
     let large = write(EntryKind::Transaction, PLAIN_AUTHOR, 18, 1);
@@ -86,10 +94,26 @@ fn entries(ledger: &Ledger) -> Vec<Admitted> {
         legal_basis: "a law".to_owned(),
         ..Default::default()
     });
+    let deletion = |name: &str, is_public| {
+        let mut deletion = Write::deletion(name.to_owned(), format!("reason {name}"), Some(1));
+        deletion.put.is_public = is_public;
+        deletion
+    };
+    let deletions = RegisterWrite {
+        kind: EntryKind::Transaction,
+        author: PLAIN_AUTHOR,
+        writes: vec![
+            deletion("3", false),
+            deletion("6", true),
+            Write::condition("0".to_owned(), 2),
+            Write::condition("unwritten".to_owned(), 0),
+        ],
+    };
     vec![
         ledger.register_approved_author(&MEMBERS, 0),
         write(EntryKind::NamedValue, PLAIN_AUTHOR, 1, 0),
         large,
+        ledger.sign_write(&deletions, &[PLAIN_AUTHOR], 0),
         write(EntryKind::Transaction, APPROVED_AUTHOR, 2, 0),
         ledger.signed_by_members(EntryKind::BodyErasure, erasure, &GRANTERS, 0),
     ]
@@ -160,7 +184,8 @@ impl Registers {
         Ok(self.with_source(bodies, |source| source.proof(author, name.to_owned(), 10))?)
     }
 
-    /// Fails unless `seen` are the newest versions of a name. A node may withhold a restricted value.
+    /// Fails unless `seen` are the newest versions of a name. A node may withhold a restricted value or
+    /// reason, but never the fact of a deletion.
     fn check(&self, name_hash: &Hash, seen: &[Version]) -> Result<(), String> {
         let latest = map::get(&self.state, &latest_key(name_hash)).map_err(|e| e.to_string())?;
         require(
@@ -171,11 +196,13 @@ impl Registers {
         require(seen.len() <= history.len(), "a forged version")?;
         for (seen, known) in seen.iter().rev().zip(history.iter().rev()) {
             let mut known = known.clone();
-            if seen.content == Content::Withheld
-                && !known.is_public
-                && known.content.value().is_some()
+            if seen.content.is_withheld() && !known.is_public && known.content.erased_by().is_none()
             {
-                known.content = Content::Withheld;
+                known.content = if known.content.is_deleted() {
+                    Content::Deleted(DeletionReason::Withheld)
+                } else {
+                    Content::Withheld
+                };
                 known.name.clear();
             }
             require(*seen == known, "a forged version")?;

@@ -66,7 +66,7 @@ impl Client<'_> {
             return Ok(());
         }
         let number = self.register.new_request();
-        // For a put without a condition, `is_new` would not tell a repetition from a value that was there already.
+        // For a write without a condition, `is_new` would not tell a repetition from a value that was there already.
         let has_key = self.front_end.has_idempotency_keys()
             && writes[0].if_version.is_some()
             && self.rng.below(2) == 0;

@@ -8,19 +8,23 @@ let settings;
 let ledger;
 
 async function get(name) {
-  const { version, text } = await ledger.get(settings.author, name);
-  return { version, text };
+  const found = await ledger.get(settings.author, name);
+  return { version: found.version, text: found.state === "deleted" ? null : found.text };
 }
 
 async function put(request) {
   const key = cairn.Key.parse(readFileSync(request.key, "utf8"));
   const writes = request.writes.map(({ name, value, if_version }) => ({ name, value, ifVersion: if_version ?? undefined }));
   const [{ name, value, ifVersion }] = writes;
-  const options = { public: true, idempotencyKey: request.idempotency_key ?? undefined };
-  const written =
-    writes.length === 1
-      ? await ledger.put(name, value, key, { ...options, ifVersion })
-      : (await ledger.transaction(writes, key, options))[0];
+  const idempotencyKey = request.idempotency_key ?? undefined;
+  let written;
+  if (writes.length > 1 || request.require.length > 0) {
+    [written] = await ledger.transaction(writes, key, { public: true, require: request.require, idempotencyKey });
+  } else if (value === null) {
+    written = await ledger.delete(name, key, { ifVersion, idempotencyKey });
+  } else {
+    written = await ledger.put(name, value, key, { public: true, ifVersion, idempotencyKey });
+  }
   return { entry_id: written.entry_id, is_new: written.is_new };
 }
 

@@ -19,18 +19,22 @@ def ledger() -> cairn.Ledger:
 
 def get(name: str) -> dict[str, Any]:
     found = ledger().get(settings["author"], name)
-    return {"version": found.version, "text": found.text}
+    return {"version": found.version, "text": None if found.state == "deleted" else found.text}
 
 
 def put(request: dict[str, Any]) -> dict[str, Any]:
     key = cairn.Key.read(request["key"])
-    writes = [cairn.Write(**write) for write in request["writes"]]
-    first = writes[0]
-    options: dict[str, Any] = {"public": True, "idempotency_key": request["idempotency_key"]}
-    if len(writes) == 1:
-        written = ledger().put(first.name, first.value, key, if_version=first.if_version, **options)
+    first = request["writes"][0]
+    require = {condition["name"]: condition["version"] for condition in request["require"]}
+    options: dict[str, Any] = {"idempotency_key": request["idempotency_key"]}
+    if len(request["writes"]) > 1 or require:
+        writes = [cairn.Write(**write) for write in request["writes"]]
+        written = ledger().transaction(writes, key, public=True, require=require, **options)[first["name"]]
+    elif first["value"] is None:
+        written = ledger().delete(first["name"], key, if_version=first["if_version"], **options)
     else:
-        written = ledger().transaction(writes, key, **options)[first.name]
+        options["if_version"] = first["if_version"]
+        written = ledger().put(first["name"], first["value"], key, public=True, **options)
     return {"entry_id": written.entry_id, "is_new": written.is_new}
 
 

@@ -9,7 +9,7 @@ use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
 use anyhow::{Context as _, bail, ensure};
-use cairn_history::{Outcome, Seen};
+use cairn_history::{Change, Outcome, Seen};
 use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::UnixStream;
@@ -116,7 +116,9 @@ impl Session {
             Session::Cli(endpoints) => {
                 let get = args!["kv", "get", name, "--author", register.author.to_string()];
                 let exit = run_cli(register, endpoints, get).await?;
-                let is_absent = exit.code == EXIT_ABSENT && exit.output["state"] == "absent";
+                let state = exit.output["state"].as_str();
+                let is_absent =
+                    exit.code == EXIT_ABSENT && matches!(state, Some("absent" | "deleted"));
                 (exit.code == 0 || is_absent).then_some(exit.output)
             }
             Session::Library(driver) => {
@@ -128,7 +130,7 @@ impl Session {
         Ok(Some(vec![Seen {
             name: name.clone(),
             version: Field(&found, "version").number()?,
-            value: found["text"].as_str().unwrap_or_default().to_owned(),
+            value: found["text"].as_str().map(str::to_owned),
         }]))
     }
 
@@ -140,13 +142,17 @@ impl Session {
         let key = register.key.borrow().clone();
         match self {
             Session::Grpc(client) => client.write(register, request, &key).await,
-            Session::Cli(endpoints) => put_with_cli(register, endpoints, request, &key).await,
+            Session::Cli(endpoints) => write_with_cli(register, endpoints, request, &key).await,
             Session::Library(driver) => {
-                let writes = request.writes.iter().map(|write| {
-                    json!({ "name": write.name, "value": write.value, "if_version": write.if_version })
+                let writes = request.changes().map(|write| {
+                    json!({ "name": write.name, "value": write.change.value(), "if_version": write.if_version })
                 });
+                let conditions = request
+                    .conditions()
+                    .map(|(name, version)| json!({ "name": name, "version": version }));
                 let put = json!({
                     "writes": Vec::from_iter(writes),
+                    "require": Vec::from_iter(conditions),
                     "key": key,
                     "idempotency_key": request.idempotency_key,
                 });
@@ -173,10 +179,11 @@ fn succeeded(request: &Request, written: &Value) -> anyhow::Result<Outcome> {
 
 fn failed(error: &Value) -> anyhow::Result<Outcome> {
     let cause = Field(error, "cause").text()?;
-    Ok(if cause == "VERSION_CONFLICT" {
-        Outcome::Conflict
-    } else {
-        Outcome::Failed(cause)
+    Ok(match cause.as_str() {
+        "VERSION_CONFLICT" => Outcome::Conflict,
+        // The checker then requires a state in which the name has no value.
+        "NAME_ABSENT" => Outcome::Unchanged,
+        _ => Outcome::Failed(cause),
     })
 }
 
@@ -186,26 +193,39 @@ fn unknown(error: &Value) -> anyhow::Result<Outcome> {
     Ok(Outcome::Unknown(ids))
 }
 
-async fn put_with_cli(
+async fn write_with_cli(
     register: &Register,
     endpoints: &Endpoints,
     request: &Request,
     key: &Path,
 ) -> anyhow::Result<Outcome> {
-    let mut put = args!["kv", "put", "--public", "--key", key];
+    let mut put = if request.writes[0].change == Change::Delete {
+        args!["kv", "delete", "--key", key]
+    } else {
+        args!["kv", "put", "--public", "--key", key]
+    };
+    for (name, version) in request.conditions() {
+        put.extend(args!["--require", format!("{name}={version}")]);
+    }
     if let Some(idempotency_key) = &request.idempotency_key {
         put.extend(args!["--idempotency-key", idempotency_key]);
     }
-    if let [write] = &request.writes[..] {
-        put.extend(args![write.name, write.value]);
+    let changes = Vec::from_iter(request.changes());
+    if let [write] = changes[..] {
+        put.extend(args![write.name]);
+        put.extend(write.change.value().map(Into::into));
         if let Some(version) = write.if_version {
             put.extend(args!["--if-version", version.to_string()]);
         }
     } else {
         let mut list = "name,value,if_version\n".to_owned();
-        for write in &request.writes {
+        for write in changes {
+            let value = write
+                .change
+                .value()
+                .context("a list cannot delete a name")?;
             let version = write.if_version.unwrap_or_default();
-            list += &format!("{},{},{version}\n", write.name, write.value);
+            list += &format!("{},{value},{version}\n", write.name);
         }
         let file = register.folder.join(format!("{}.csv", request.number));
         fs::write(&file, list)?;

@@ -5,8 +5,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context as _, bail};
-use bytes::Bytes;
-use cairn_history::{LogEntry, Outcome, Seen};
+use cairn_history::{Change, LogEntry, Outcome, Seen};
 use cairn_ledger::apps::kv::{self, Put, Writer, recorded};
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::entry;
@@ -96,14 +95,17 @@ impl PlainClient {
         for (name, latest) in names.iter().zip(versions) {
             let (version, value) = match latest.map(|latest| (latest.state.version, latest.content))
             {
-                None => (0, Bytes::new()),
-                Some((version, Content::Present(value))) => (version, value),
+                None => (0, None),
+                Some((version, Content::Deleted(_))) => (version, None),
+                Some((version, Content::Present(value))) => {
+                    (version, Some(String::from_utf8(value.to_vec())?))
+                }
                 Some((_, content)) => bail!("the public value of {name} is {content:?}"),
             };
             seen.push(Seen {
                 name: name.clone(),
                 version,
-                value: String::from_utf8(value.to_vec())?,
+                value,
             });
         }
         Ok(Some(seen))
@@ -122,6 +124,9 @@ impl PlainClient {
             let Some(seen) = self.read(register, &names).await? else {
                 return Ok(Outcome::Failed("a failed read".to_owned()));
             };
+            if request.writes[0].change == Change::Delete && seen[0].value.is_none() {
+                return Ok(Outcome::Unchanged);
+            }
             versions.extend(seen.iter().map(|seen| seen.version));
         }
         let entry = sign(register, request, &versions, key)?;
@@ -180,7 +185,7 @@ impl PlainClient {
     }
 }
 
-/// A transaction that replaces these `versions`.
+/// A transaction that replaces or requires these `versions`.
 fn sign(
     register: &Register,
     request: &Request,
@@ -190,16 +195,29 @@ fn sign(
     let key = read_key(key)?;
     let writer = Writer::new(register.chain.id, register.author, &key);
     let mut prepared = Vec::new();
-    for (write, version) in request.writes.iter().zip(versions) {
-        let put = Put {
-            name: write.name.clone(),
-            value: write.value.clone().into(),
-            is_public: true,
-            if_version: Some(*version),
-        };
-        prepared.push(writer.prepare(&put, version + 1)?);
+    let mut conditions = Vec::new();
+    for (write, &version) in request.writes.iter().zip(versions) {
+        let name = &write.name;
+        match &write.change {
+            Change::Put(value) => {
+                let put = Put {
+                    name: name.clone(),
+                    value: value.clone().into(),
+                    is_public: true,
+                    if_version: Some(version),
+                };
+                prepared.push(writer.prepare(&put, version + 1)?);
+            }
+            Change::Delete => {
+                prepared.push(writer.prepare_deletion(name, "", true, version + 1)?)
+            }
+            Change::Check => conditions.push(v1::Condition {
+                name_hash: kv::name_hash(&register.author.0, name).to_bytes(),
+                version,
+            }),
+        }
     }
-    let mut draft = kv::transaction(prepared);
+    let mut draft = kv::transaction_with(prepared, conditions);
     draft.nonce = u128::from(request.number).to_be_bytes();
     draft.not_after_ms = after(ENTRY_LIFETIME);
     Ok(entry::compose(&register.chain.id, draft, &key, &[]))
@@ -220,7 +238,8 @@ pub(super) async fn read_log(register: &Register) -> anyhow::Result<Vec<LogEntry
             for write in writes.with_context(|| format!("entry {id} has no body"))? {
                 let content = write.content;
                 let content = content.with_context(|| format!("entry {id} lacks a value"))?;
-                values.push((content.name, String::from_utf8(content.value.to_vec())?));
+                let value = String::from_utf8(content.value.to_vec())?;
+                values.push((content.name, (!write.is_deletion).then_some(value)));
             }
             if !values.is_empty() {
                 log.push(LogEntry { id, values });

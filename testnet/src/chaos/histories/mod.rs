@@ -22,7 +22,7 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, anyhow, ensure};
-use cairn_history::{Action, Call, Outcome, Recorder};
+use cairn_history::{Action, Call, Change, Outcome, Recorder};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::Hash;
 use clap::Args;
@@ -179,7 +179,10 @@ fn label(action: &Action) -> &str {
     else {
         return "read";
     };
+    let has = |change| writes.iter().any(|write| write.change == change);
     match outcome {
+        Outcome::Succeeded(_) if has(Change::Delete) => "deletion",
+        Outcome::Succeeded(_) if has(Change::Check) => "condition",
         Outcome::Succeeded(_) if writes.len() == 1 => "put",
         Outcome::Succeeded(_) => "transaction",
         Outcome::Unchanged => "unchanged",

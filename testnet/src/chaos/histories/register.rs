@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-use cairn_history::{Recorder, Write};
+use cairn_history::{Change, Recorder, Write};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::Hash;
 
@@ -29,7 +29,7 @@ pub(super) struct Register {
     pub(super) is_over: Cell<bool>,
 }
 
-/// A put or a transaction.
+/// A put, a deletion or a transaction.
 pub(super) struct Request {
     pub(super) number: u64,
     pub(super) writes: Vec<Write>,
@@ -40,6 +40,24 @@ pub(super) struct Request {
 pub(super) struct Endpoints {
     pub(super) nodes: Vec<SocketAddr>,
     pub(super) timeout: Duration,
+}
+
+impl Request {
+    /// The puts and deletions.
+    pub(super) fn changes(&self) -> impl Iterator<Item = &Write> {
+        self.writes
+            .iter()
+            .filter(|write| write.change != Change::Check)
+    }
+
+    /// The name and the required version of each condition.
+    pub(super) fn conditions(&self) -> impl Iterator<Item = (&str, u64)> {
+        let checks = self
+            .writes
+            .iter()
+            .filter(|write| write.change == Change::Check);
+        checks.filter_map(|write| Some((write.name.as_str(), write.if_version?)))
+    }
 }
 
 impl Register {

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use cairn_history::{Action, Call, Outcome, Seen, Task, Write};
+use cairn_history::{Action, Call, Change, Outcome, Seen, Task, Write};
 use cairn_ledger::apps::kv::prove::Source;
-use cairn_ledger::apps::kv::{Put, latest_key};
+use cairn_ledger::apps::kv::{Put, decide, latest_key};
 use cairn_ledger::data::records::Bodies;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify::{self, Content};
@@ -37,12 +37,22 @@ pub fn text(value: &[u8]) -> String {
     String::from_utf8(value.to_vec()).unwrap()
 }
 
-pub fn put(write: &Write) -> Put {
-    Put {
-        name: write.name.clone(),
-        value: write.value.clone().into(),
-        is_public: true,
-        if_version: write.if_version,
+/// The write as the ledger's clients take it. All values and deletions are public.
+pub fn ledger_write(write: &Write) -> decide::Write {
+    let name = write.name.clone();
+    match &write.change {
+        Change::Put(value) => decide::Write::from(Put {
+            name,
+            value: value.clone().into(),
+            is_public: true,
+            if_version: write.if_version,
+        }),
+        Change::Delete => {
+            let mut deletion = decide::Write::deletion(name, String::new(), write.if_version);
+            deletion.put.is_public = true;
+            deletion
+        }
+        Change::Check => decide::Write::condition(name, write.if_version.unwrap()),
     }
 }
 
@@ -90,6 +100,9 @@ impl<'a> Client<'a> {
         };
         let mut writes = task.writes(&seen);
         for (write, seen) in writes.iter_mut().zip(&seen) {
+            if write.change == Change::Delete && seen.value.is_none() {
+                return Some(());
+            }
             write.if_version = Some(seen.version);
         }
         if writes.is_empty() {
@@ -97,7 +110,7 @@ impl<'a> Client<'a> {
         }
         let request = self.run.requests.get() + 1;
         self.run.requests.set(request);
-        // For a put without a condition, the result would not tell a repetition from a value that was there already.
+        // For a write without a condition, the result would not tell a repetition from a value that was there already.
         let has_key = self.kind == Kind::Library && !is_unconditional && self.rng.per_mille(500);
         let idempotency_key = has_key.then(|| format!("request {request}"));
         for _ in 0..MAX_CALLS {
@@ -123,8 +136,9 @@ impl<'a> Client<'a> {
         let seen = |(name, latest): (&String, Option<verify::Version>)| {
             let (version, value) = match latest.map(|latest| (latest.state.version, latest.content))
             {
-                None => (0, String::new()),
-                Some((version, Content::Present(value))) => (version, text(&value)),
+                None => (0, None),
+                Some((version, Content::Deleted(_))) => (version, None),
+                Some((version, Content::Present(value))) => (version, Some(text(&value))),
                 Some((_, content)) => panic!("the public value of {name} is {content:?}"),
             };
             let name = name.clone();

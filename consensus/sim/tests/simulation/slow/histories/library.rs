@@ -23,7 +23,7 @@ use ed25519_dalek::SigningKey;
 use tokio::time::{Instant, sleep};
 
 use super::Bug;
-use super::client::{Client, put, text};
+use super::client::{Client, ledger_write, text};
 use super::nodes::Submitted;
 
 /// The pause before the next node is tried.
@@ -64,7 +64,7 @@ impl Driver<'_> {
     async fn put(&self, rows: &[Write], idempotency_key: Option<&str>) -> Outcome {
         let client = self.client;
         let world = &client.run.nodes.world;
-        let writes = Vec::from_iter(rows.iter().map(put).map(decide::Write::from));
+        let writes = Vec::from_iter(rows.iter().map(ledger_write));
         let key = world.ledger.author_key(client.run.key.get());
         let options = Options {
             mode: if writes.len() == 1 {
@@ -109,6 +109,10 @@ impl Driver<'_> {
             }
         };
         if let Some(refusal) = report.refusal(&writes) {
+            // The checker then requires a state in which the name has no value.
+            if refusal.outcome == decide::Outcome::Absent {
+                return Outcome::Unchanged;
+            }
             return failed(refusal.reason);
         }
         let written = report.rows[0].written.as_ref().unwrap();
@@ -124,7 +128,7 @@ impl Driver<'_> {
         let view = self.view(Freshness::default(), false).await.ok()?;
         let hashes = [name_hash(PLAIN_AUTHOR, &write.name)];
         let latest = self.client.latest_versions(&view, &hashes, None).pop()??;
-        let is_equal = matches!(&latest.content, verify::Content::Present(value) if text(value) == write.value);
+        let is_equal = matches!(&latest.content, verify::Content::Present(value) if Some(&text(value)[..]) == write.change.value());
         let id = hash::Hash::from_slice(&latest.state.entry_id)?;
         is_equal.then(|| Outcome::Succeeded(id.to_string()))
     }

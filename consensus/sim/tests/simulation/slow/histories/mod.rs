@@ -105,8 +105,11 @@ fn accepted_writes(view: &View) -> Vec<LogEntry> {
         let signed = entry.unwrap().entry.unwrap();
         let envelope = canonical::decode(&signed.envelope).unwrap();
         let writes = recorded::writes(&envelope, &signed.body, &signed.values).unwrap();
-        let contents = writes.into_iter().map(|write| write.content.unwrap());
-        let values = contents.map(|content| (content.name, client::text(&content.value)));
+        let values = writes.into_iter().map(|write| {
+            let content = write.content.unwrap();
+            let value = (!write.is_deletion).then(|| client::text(&content.value));
+            (content.name, value)
+        });
         log.push(LogEntry {
             id: hash::plain(&signed.envelope).to_string(),
             values: values.collect(),
@@ -138,6 +141,8 @@ fn histories_are_strictly_serializable_and_have_true_outcomes() {
         let occurs = |count: fn(&Summary) -> usize| summaries.iter().any(|seed| count(seed) > 0);
         assert!(occurs(|seed| seed.reads));
         assert!(occurs(|seed| seed.succeeded));
+        assert!(occurs(|seed| seed.deletions));
+        assert!(occurs(|seed| seed.conditions));
         assert!(occurs(|seed| seed.unchanged));
         assert!(occurs(|seed| seed.conflicts));
         assert!(occurs(|seed| seed.failed));

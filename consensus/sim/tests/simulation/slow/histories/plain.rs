@@ -8,7 +8,7 @@ use cairn_proto::v1::{EntryKind, RejectReason};
 use cairn_sim::registers::{PLAIN_AUTHOR, RegisterWrite};
 use tokio::time::sleep;
 
-use super::client::{Client, put};
+use super::client::{Client, ledger_write};
 use super::nodes::Submitted;
 
 /// How often one write submits its entry.
@@ -21,7 +21,7 @@ pub async fn write(client: &Client<'_>, request: u64, writes: &[Write]) -> Outco
     let transaction = RegisterWrite {
         kind: EntryKind::Transaction,
         author: PLAIN_AUTHOR,
-        puts: writes.iter().map(put).collect(),
+        writes: writes.iter().map(ledger_write).collect(),
     };
     let keys = [client.run.key.get()];
     let entry = nodes.world.ledger.sign_write(&transaction, &keys, request);

@@ -1,19 +1,21 @@
-//! Competing transactions, retries, erasures, and changes of leaders and keys, compared with a model.
+//! Competing transactions, deletions, conditions, retries, erasures, and changes of leaders and keys, compared with
+//! a model.
 //!
 //! Under each certificate of each node, readers and a follower must see exactly what the model has after that block.
 //! So nobody sees a part of a transaction. `CAIRN_SIM_SEEDS=100` runs more seeds.
 //!
-//! - `model`: what the registers must contain. `readers`: what clients see.
+//! - `model`: what the registers must contain. `writers`: what clients write. `readers`: what clients see.
 
 mod model;
 mod readers;
+mod writers;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use cairn_consensus::Core;
-use cairn_ledger::apps::kv::Put;
+use cairn_ledger::apps::kv::decide::Action;
 use cairn_ledger::chain::NEWEST_RULES;
 use cairn_ledger::data::admission::Admitted;
 use cairn_ledger::data::records::erased::ValueId;
@@ -33,7 +35,7 @@ use cairn_storage::View;
 use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::sleep;
 
-use self::model::{Model, Request};
+use self::model::{Conflict, Model, Request};
 use self::readers::Follower;
 use crate::rollback::run_with;
 use crate::seeds_or;
@@ -72,6 +74,9 @@ impl History {
             for outcome in block.unwrap().outcomes {
                 let id = Hash::from_slice(&outcome.entry_id).unwrap();
                 let request = self.requests.get(&id).unwrap_or(&Request::Other);
+                if let Request::Write { write, .. } = request {
+                    self.covered.extend(situations_of_rows(&model, write));
+                }
                 let is_accepted = model.apply(id, height, request);
                 assert_eq!(
                     outcome.rejected == 0,
@@ -87,10 +92,15 @@ impl History {
 }
 
 /// What the seeds must reach together, or the test has not tested it.
-const SITUATIONS: [&str; 10] = [
+const SITUATIONS: [&str; 15] = [
     "named value",
     "transaction",
     "conflict",
+    "deletion",
+    "put after a deletion",
+    "nothing to delete",
+    "condition that holds",
+    "condition that fails",
     "approval",
     "write with a new key",
     "erasure by id",
@@ -103,7 +113,7 @@ const SITUATIONS: [&str; 10] = [
 fn situation(request: &Request, is_accepted: bool) -> Option<&'static str> {
     Some(match request {
         Request::Write { write, .. } if !is_accepted => {
-            (write.puts.len() > 1).then_some("conflict")?
+            (write.writes.len() > 1).then_some("conflict")?
         }
         Request::Write { write, keys } if keys[0] != write.author => "write with a new key",
         Request::Write { keys, .. } if keys.len() > 1 => "approval",
@@ -115,6 +125,30 @@ fn situation(request: &Request, is_accepted: bool) -> Option<&'static str> {
         Request::EraseByPosition(..) => "erasure by position",
         Request::EraseByKind { .. } => "erasure by kind",
     })
+}
+
+/// The situations of deletions and conditions. A rejection counts only if it has a single cause.
+fn situations_of_rows(before: &Model, write: &RegisterWrite) -> Vec<&'static str> {
+    let rows = write.writes.iter();
+    let conflicts = rows
+        .clone()
+        .filter_map(|row| before.conflict(write.author, row));
+    match Vec::from_iter(conflicts)[..] {
+        [] => {}
+        [Conflict::Condition] => return vec!["condition that fails"],
+        [Conflict::NothingToDelete] => return vec!["nothing to delete"],
+        _ => return Vec::new(),
+    }
+    let situations = rows.filter_map(|row| match row.action {
+        Action::Delete { .. } => Some("deletion"),
+        Action::Check => Some("condition that holds"),
+        Action::Put => {
+            let name = name_hash(write.author, &row.put.name);
+            let is_deleted = before.latest_version(&name) > 0 && before.current(&name).is_none();
+            is_deleted.then_some("put after a deletion")
+        }
+    });
+    situations.collect()
 }
 
 /// Checks each view of one node, until the task is aborted.
@@ -213,29 +247,8 @@ impl Run {
         self.submit(entry, Request::Write { write, keys });
     }
 
-    fn write(&mut self) -> Option<()> {
-        let known = self.known();
-        let author = *self
-            .rng
-            .pick(&[PLAIN_AUTHOR, PLAIN_AUTHOR, APPROVED_AUTHOR])?;
-        let mut names = Vec::from_iter(names_of(author));
-        names.sort_by_cached_key(|_| self.rng.next());
-        names.truncate(*self.rng.pick(&[1, 1, 2, 3, 6, usize::MAX])?);
-        names.sort_by_key(|name| name_hash(author, name));
-        let kind = if names.len() == 1 && self.rng.per_mille(600) {
-            EntryKind::NamedValue
-        } else {
-            EntryKind::Transaction
-        };
-        let public_share = *self.rng.pick(&[0, 0, 500, 1_000])?;
-        let put = |name: String| Put {
-            if_version: Some(known.latest_version(&name_hash(author, &name))),
-            name,
-            value: self.rng.next().to_string().into(),
-            is_public: self.rng.per_mille(public_share),
-        };
-        let puts = names.into_iter().map(put).collect();
-        self.sign_and_submit(RegisterWrite { kind, author, puts });
+    fn write(&mut self, choose: fn(&Model, &Rng) -> Option<RegisterWrite>) -> Option<()> {
+        self.sign_and_submit(choose(&self.known(), &self.rng)?);
         Some(())
     }
 
@@ -310,7 +323,9 @@ async fn play(world: Arc<World>) -> BTreeSet<&'static str> {
     let first_term = world.core(1).unwrap().status().term;
     for _ in 0..STEPS {
         let _ = match run.rng.between(1, 100) {
-            1..=50 => run.write(),
+            1..=43 => run.write(writers::valid_write),
+            44..=47 => run.write(writers::false_condition),
+            48..=50 => run.write(writers::deletion_without_value),
             51..=65 => run.retry(),
             66..=92 => run.erase(),
             93..=96 => run.rekey(),

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
+use cairn_ledger::apps::kv::decide::{Action, Write};
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::EntryKind;
 use cairn_sim::registers::{RegisterWrite, name_hash, signers_for};
@@ -10,7 +11,7 @@ use cairn_sim::registers::{RegisterWrite, name_hash, signers_for};
 /// What a submitted entry asks for.
 #[derive(Debug, Clone)]
 pub enum Request {
-    /// The puts are in the order of their positions.
+    /// The puts and deletions are in the order of their positions.
     Write {
         write: RegisterWrite,
         keys: Vec<u64>,
@@ -34,12 +35,21 @@ pub struct Version {
     pub entry_id: Hash,
     pub number: u64,
     pub is_public: bool,
-    /// `None`: it is erased.
+    pub is_deletion: bool,
+    /// The value, or the reason of a deletion. `None`: it is erased.
     pub value: Option<Bytes>,
 }
 
 /// The versions of each name that has any, by the name's hash. The oldest comes first.
 pub type Histories = BTreeMap<Hash, Vec<Version>>;
+
+/// Why a write is rejected.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Conflict {
+    Version,
+    Condition,
+    NothingToDelete,
+}
 
 /// An accepted or rejected entry with values.
 #[derive(Debug, Clone)]
@@ -64,6 +74,26 @@ pub struct Model {
 impl Model {
     pub fn latest_version(&self, name_hash: &Hash) -> u64 {
         self.histories.get(name_hash).map_or(0, Vec::len) as u64
+    }
+
+    /// The latest version of a name, unless that is a deletion.
+    pub fn current(&self, name_hash: &Hash) -> Option<&Version> {
+        let latest = self.histories.get(name_hash)?.last();
+        latest.filter(|latest| !latest.is_deletion)
+    }
+
+    /// Why the ledger has to reject an entry with this write, if it has to.
+    pub fn conflict(&self, author: u64, write: &Write) -> Option<Conflict> {
+        let name = name_hash(author, &write.put.name);
+        let is_expected = write.put.if_version == Some(self.latest_version(&name));
+        match write.action {
+            Action::Check if !is_expected => Some(Conflict::Condition),
+            _ if !is_expected => Some(Conflict::Version),
+            Action::Delete { .. } if self.current(&name).is_none() => {
+                Some(Conflict::NothingToDelete)
+            }
+            _ => None,
+        }
     }
 
     /// The keys that must sign a write of `author`.
@@ -112,18 +142,30 @@ impl Model {
     }
 
     fn write(&mut self, id: Hash, height: u64, write: &RegisterWrite) -> bool {
-        let puts = &write.puts;
-        let names = Vec::from_iter(puts.iter().map(|put| name_hash(write.author, &put.name)));
-        let mut writes = names.iter().zip(puts);
-        let is_accepted =
-            writes.all(|(name, put)| put.if_version == Some(self.latest_version(name)));
+        let author = write.author;
+        let is_accepted = write
+            .writes
+            .iter()
+            .all(|row| self.conflict(author, row).is_none());
+        let changes = Vec::from_iter(
+            write
+                .writes
+                .iter()
+                .filter(|row| row.action != Action::Check),
+        );
+        let names = Vec::from_iter(changes.iter().map(|row| name_hash(author, &row.put.name)));
         if is_accepted {
-            for (name, put) in names.iter().zip(puts) {
+            for (name, Write { put, action, .. }) in names.iter().zip(&changes) {
+                let value = match action {
+                    Action::Delete { reason } => reason.clone().into(),
+                    _ => put.value.clone(),
+                };
                 let version = Version {
                     entry_id: id,
                     number: self.latest_version(name) + 1,
                     is_public: put.is_public,
-                    value: Some(put.value.clone()),
+                    is_deletion: *action != Action::Put,
+                    value: Some(value),
                 };
                 self.histories.entry(*name).or_default().push(version);
             }
@@ -131,7 +173,7 @@ impl Model {
         let recorded = Recorded {
             height,
             is_transaction: write.kind == EntryKind::Transaction,
-            erasable: puts.iter().map(|put| !put.is_public).collect(),
+            erasable: changes.iter().map(|row| !row.put.is_public).collect(),
             names,
         };
         let earlier = self.recorded.insert(id, recorded);

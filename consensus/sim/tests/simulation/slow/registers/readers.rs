@@ -3,15 +3,17 @@
 use std::collections::BTreeSet;
 
 use cairn_ledger::apps::kv::prove::Source;
-use cairn_ledger::apps::kv::{latest_key, recorded};
+use cairn_ledger::apps::kv::{NAMESPACE, latest_key, recorded};
 use cairn_ledger::chain::Chain;
+use cairn_ledger::data::map;
 use cairn_ledger::data::records::erased::ValueId;
 use cairn_ledger::data::records::{self, Bodies};
 use cairn_ledger::data::state::MemoryState;
 use cairn_ledger::encoding::canonical;
 use cairn_ledger::engine::index::Index;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::verify::{self, Content};
+use cairn_ledger::runtime::author_log;
+use cairn_ledger::verify::{self, Content, DeletionReason};
 use cairn_proto::v1::{self, EntryKind};
 use cairn_sim::registers::{APPROVED_AUTHOR, author_id, name_hash};
 use cairn_storage::View;
@@ -36,12 +38,19 @@ fn assert_same(seen: &[verify::Version], expected: &[Version], bodies: Bodies) {
         assert_eq!(seen.state.entry_id, expected.entry_id.0[..]);
         assert_eq!(seen.state.version, expected.number);
         assert_eq!(seen.is_public, expected.is_public);
+        assert_eq!(seen.content.is_deleted(), expected.is_deletion);
+        let is_shown = expected.is_public || bodies == Bodies::All;
         match &expected.value {
-            None => assert!(matches!(seen.content, Content::Erased(_)), "{seen:?}"),
-            Some(value) if expected.is_public || bodies == Bodies::All => {
-                assert_eq!(seen.content, Content::Present(value.clone()));
+            None => assert!(seen.content.erased_by().is_some(), "{seen:?}"),
+            Some(_) if !is_shown => assert!(seen.content.is_withheld(), "{seen:?}"),
+            Some(reason) if expected.is_deletion => {
+                let reason = String::from_utf8(reason.to_vec()).unwrap();
+                assert_eq!(
+                    seen.content,
+                    Content::Deleted(DeletionReason::Given(reason))
+                );
             }
-            Some(_) => assert_eq!(seen.content, Content::Withheld),
+            Some(value) => assert_eq!(seen.content, Content::Present(value.clone())),
         }
     }
 }
@@ -100,7 +109,8 @@ fn with_index<T>(view: &View, search: impl FnOnce(Index<'_>, u64, &SigningKey) -
     search(index, size, &SigningKey::from_bytes(&[1; 32]))
 }
 
-/// Checks that `ListNames` has each of an author's names once.
+/// Checks that `ListNames` has each of an author's names once, in the order of their numbers, and that the author's
+/// log counts them.
 pub fn check_names(chain: &Chain, view: &View, expected: &Histories) {
     for author in AUTHORS {
         let request = v1::ListNamesRequest {
@@ -111,6 +121,13 @@ pub fn check_names(chain: &Chain, view: &View, expected: &Histories) {
             index.list_names(&request, size, &chain.id, key)
         });
         let mut seen = response.unwrap().name_hashes;
+        for (number, name) in (1..).zip(&seen) {
+            let state: Option<v1::KvState> = map::message(view, NAMESPACE, name).unwrap();
+            assert_eq!(state.unwrap().name_number, number);
+        }
+        let page: Option<v1::AuthorLogPage> =
+            map::message(view, author_log::NAMESPACE, &request.author).unwrap();
+        assert_eq!(page.unwrap_or_default().names, seen.len() as u64);
         seen.sort();
         let written = name_hashes_of(author).filter(|name| expected.contains_key(name));
         let written = BTreeSet::from_iter(written.map(|name| name.to_bytes()));
@@ -169,11 +186,19 @@ impl Follower {
 
     fn write(&mut self, write: recorded::RecordedWrite, entry_id: Hash, height: u64) {
         let history = self.histories.entry(write.name_hash).or_default();
+        let value = |content: v1::NamedValue| {
+            if write.is_deletion {
+                content.reason.into()
+            } else {
+                content.value
+            }
+        };
         history.push(Version {
             entry_id,
             number: write.version.unwrap_or(history.len() as u64 + 1),
             is_public: write.is_public,
-            value: write.content.clone().map(|content| content.value),
+            is_deletion: write.is_deletion,
+            value: write.content.clone().map(value),
         });
         if !write.is_public {
             self.restricted.push((write, entry_id, height));
