@@ -265,7 +265,15 @@ async fn responses(channel: Channel, status: &v1::EntryStatus) -> Vec<Vec<u8>> {
         ..Default::default()
     };
     let values = kv.batch_get_values(request).await;
+    let request = v1::GetPastValueRequest {
+        author: id_of(&laboratory()),
+        name: "result".to_owned(),
+        version: 1,
+        ..Default::default()
+    };
+    let past = kv.get_past_value(request).await;
     vec![
+        past.unwrap().get_ref().encode_to_vec(),
         entry.unwrap().get_ref().encode_to_vec(),
         entries.unwrap().get_ref().encode_to_vec(),
         block.unwrap().get_ref().encode_to_vec(),
@@ -293,6 +301,7 @@ async fn http_responses(
         "equivocations",
         "consistency",
         "values/own",
+        "inbox",
     ];
     let author = hex::encode(id_of(&laboratory()));
     let name = hex::encode(name_hash(&laboratory(), "result"));
@@ -310,13 +319,13 @@ async fn http_responses(
             (_, "inclusions" | "leaves/entries") => json!({ "leaf_indexes": [status.leaf_index] }),
             (_, "kv" | "values") => json!({ "name_hashes": [name] }),
             (_, "leaves") => json!({ "subject": name }),
-            (_, "names") => json!({ "author": author }),
+            (_, "names" | "names/public") => json!({ "author": author }),
             _ => panic!("this test has no request for {path}"),
         };
-        let query = if path.contains("{author}") {
-            "?name=result"
-        } else {
-            ""
+        let query = match path {
+            "kv/{author}/past" => "?name=result&version=1",
+            "kv/{author}" | "kv/{author}/versions" => "?name=result",
+            _ => "",
         };
         let path = (path.to_owned() + query)
             .replace("{entry_id|leaf_index}", &status.leaf_index.to_string())
@@ -345,7 +354,7 @@ async fn own_value(
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_restricted_value_is_only_for_auditors_its_author_and_its_approver() {
-    let mut cluster = Cluster::in_edition(10);
+    let mut cluster = Cluster::in_edition(11);
     cluster.form().await;
     let registration = v1::Author {
         public_key: id_of(&laboratory()),
@@ -377,6 +386,14 @@ async fn a_restricted_value_is_only_for_auditors_its_author_and_its_approver() {
         assert_eq!(text.contains(value), is_shown);
         assert_eq!(text.contains(&hex::encode(value)), is_shown);
     }
+
+    let request = v1::ListPublicNamesRequest {
+        author: subject.clone(),
+        ..Default::default()
+    };
+    let mut index = IndexServiceClient::new(cluster.channel(1).await);
+    let listed = index.list_public_names(request).await.unwrap();
+    assert_eq!(listed.get_ref().names, ["batch"]);
 
     let position = position_of(&entry, "result");
     let location = (status.leaf_index, position.into());

@@ -1,11 +1,11 @@
-//! What a listing or a watch does without the indexes of two institutions.
+//! What a listing or a watch does before edition 11, without the indexes of two institutions.
 
 use super::watching::{changes, id, summary, watch_line, write};
 use super::*;
 use crate::search::indexes::hiding;
 
 fn ledger() -> Ledger {
-    let mut ledger = Ledger::current();
+    let mut ledger = edition_10();
     write(&mut ledger, &[("a", 1)]);
     write(&mut ledger, &[("a", 2)]);
     ledger

@@ -1,12 +1,15 @@
 //! A register of licences: versions, repeated commands, races, privacy, and nodes that hide something.
 
 mod completeness;
+mod conditions;
+mod deletions;
 mod editions;
 mod intents;
 mod linearizable;
 mod listings;
 mod lists;
 mod names;
+mod omissions;
 mod own_writes;
 mod readers;
 mod repetitions;
@@ -35,6 +38,11 @@ fn live() -> Live {
     let live = Live::start();
     live.node.renews();
     live
+}
+
+/// A ledger without authors' logs, deletions and conditions.
+fn edition_10() -> Ledger {
+    Ledger::of(chain("edition 10", 10, now_ms()))
 }
 
 fn words(line: &str) -> Vec<&str> {

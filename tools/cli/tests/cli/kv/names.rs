@@ -37,7 +37,7 @@ fn a_listing_receives_no_more_bytes_after_further_versions() {
 
 #[test]
 fn a_false_index_neither_hides_a_name_nor_adds_one_of_another_author() {
-    let mut ledger = Ledger::current();
+    let mut ledger = edition_10();
     record_under(&mut ledger, HEALTH, "a", "old", 1);
     write(&mut ledger, &[("b", 1), ("x!", 1)]);
     record_approved_result(&mut ledger);

@@ -306,7 +306,7 @@ mod slow {
 
     #[test]
     fn a_listing_gets_two_indexes_after_the_connections_to_all_nodes_were_forgotten() {
-        let mut ledger = Ledger::current();
+        let mut ledger = edition_10();
         write(&mut ledger, &[(NAME, 1)]);
         let nodes = [1, 2, 3].map(|member| Node::start(&ledger).of_member(member));
         Runtime::new().unwrap().block_on(async {

@@ -137,13 +137,28 @@ pub fn summary(changes: &[Value]) -> Vec<String> {
     changes.iter().map(change).collect()
 }
 
-fn after(change: &Value) -> String {
+pub fn after(change: &Value) -> String {
     format!("--cursor {}", change["cursor"].as_str().unwrap())
 }
 
 #[test]
 fn a_watch_delivers_whole_transactions_across_a_key_change_and_resumes_after_each_change() {
-    let mut ledger = Ledger::current();
+    watch_across_a_key_change(Ledger::current(), "log", Node::start);
+}
+
+#[test]
+fn a_watch_before_edition_11_does_the_same_with_an_index_or_with_the_log() {
+    watch_across_a_key_change(edition_10(), "one-index", |ledger| {
+        Node::start(ledger).without_index()
+    });
+}
+
+/// `rests_on` is the result with one trusted index. The node of `start_untrusted` has to prove the result.
+fn watch_across_a_key_change(
+    mut ledger: Ledger,
+    rests_on: &str,
+    start_untrusted: fn(&Ledger) -> Node,
+) {
     record_under(&mut ledger, HEALTH, "a/0", "old", 1);
     write(
         &mut ledger,
@@ -177,7 +192,7 @@ fn a_watch_delivers_whole_transactions_across_a_key_change_and_resumes_after_eac
     });
     let all = changes(&node, HEALTH, "--prefix a/ --trust-one-index");
     assert_eq!(summary(&all), expected);
-    assert_eq!(all[4]["rests_on"], "one-index");
+    assert_eq!(all[4]["rests_on"], rests_on);
     for (number, change) in all[..4].iter().enumerate() {
         let rest = changes(
             &node,
@@ -186,11 +201,7 @@ fn a_watch_delivers_whole_transactions_across_a_key_change_and_resumes_after_eac
         );
         assert_eq!(summary(&rest), expected[number + 1..]);
     }
-    let from_log = changes(
-        &Node::start(&ledger).without_index(),
-        NEW_KEY,
-        "--prefix a/",
-    );
+    let from_log = changes(&start_untrusted(&ledger), NEW_KEY, "--prefix a/");
     assert_eq!(summary(&from_log), expected);
     assert_eq!(from_log[4]["rests_on"], "log");
 

@@ -8,6 +8,7 @@ use cairn_client::failure::Failure;
 use cairn_client::kv::{Basis, Call, CallOptions, Outcome, Row, Write};
 use cairn_client::session;
 use cairn_client::settings::Settings;
+use cairn_ledger::apps::kv::decide::Action;
 use cairn_ledger::apps::kv::recorded;
 use cairn_ledger::data::records::{self, Bodies};
 use cairn_ledger::encoding::canonical;
@@ -215,6 +216,7 @@ impl World {
                 Knows::Unstated => Basis::Unstated,
                 _ => Basis::Any,
             },
+            action: Action::Put,
         }
     }
 
