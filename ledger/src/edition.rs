@@ -147,6 +147,10 @@ pub const TRANSACTIONS: Feature = Feature::since(10);
 pub const LINEARIZABLE_READS: Feature = Feature::since(11);
 /// The signatures of entries follow the cofactored equation, so nodes verify them in batches.
 pub(crate) const COFACTORED_SIGNATURES: Feature = Feature::since(11);
+/// A transaction can delete names, and require the versions of names that it does not write.
+pub const DELETIONS: Feature = Feature::since(11);
+/// The map lists each author's entries, and counts each author's names ([`crate::runtime::author_log`]).
+pub const AUTHOR_LOGS: Feature = Feature::since(11);
 
 /// The edition of a block, as rules see it. It cannot be compared, so a rule has to name a feature.
 #[derive(Debug, Clone, Copy)]

@@ -48,10 +48,11 @@ message ErasedKind { EntryKind kind = 1; uint64 through_height = 2; uint64 tree_
 message ErasedState { uint64 leaf_index = 1; }
 message Evidence { bytes hash = 1; string media_type = 2; string title = 3; string custodian = 4; }
 message EvidenceState { uint64 leaf_index = 1; uint64 timestamp_ms = 2; bytes author = 3; }
-message NamedValue { bytes name_hash = 1; string name = 2; uint64 version = 3; bytes value = 4; bytes salt = 5; bytes padding = 6; }
-message KvState { uint64 version = 1; bytes entry_id = 2; uint64 leaf_index = 3; uint64 timestamp_ms = 4; bytes commitment = 5; bytes previous = 6; uint32 position = 7; uint32 count = 8; bool restricted = 9; bytes approved_by = 10; }
-message Transaction { bytes root = 1; repeated Write writes = 2; }
-message Write { bytes name_hash = 1; uint64 version = 2; bytes commitment = 3; bool restricted = 4; }
+message NamedValue { bytes name_hash = 1; string name = 2; uint64 version = 3; bytes value = 4; bytes salt = 5; bytes padding = 6; string reason = 7; }
+message KvState { uint64 version = 1; bytes entry_id = 2; uint64 leaf_index = 3; uint64 timestamp_ms = 4; bytes commitment = 5; bytes previous = 6; uint32 position = 7; uint32 count = 8; bool restricted = 9; bytes approved_by = 10; bool deleted = 11; uint64 name_number = 12; }
+message Transaction { bytes root = 1; repeated Write writes = 2; repeated Condition conditions = 3; }
+message Condition { bytes name_hash = 1; uint64 version = 2; }
+message Write { bytes name_hash = 1; uint64 version = 2; bytes commitment = 3; bool restricted = 4; bool deleted = 5; }
 message Member { uint64 raft_id = 1; string institution = 2; Role role = 3; bytes cosign_key = 4; bytes peer_id = 5; bytes seed_key = 6; bytes seed_key_proof = 7; bytes office_key = 8; string address = 9; }
 message QuorumPolicy { uint32 threshold = 1; uint32 min_roles = 2; bool detect_only = 3; }
 message MemberSet { uint64 epoch = 1; repeated Member members = 2; QuorumPolicy policy = 3; }
@@ -74,6 +75,8 @@ message Proposal { uint64 timestamp_ms = 1; bool checkpoint = 2; Checkpoint cert
 message BuiltOn { uint64 log_index = 1; bytes hash = 2; }
 message Outcome { bytes entry_id = 1; RejectReason rejected = 2; uint64 leaf_index = 3; }
 message AuthorHour { uint64 hour = 1; uint64 recorded = 2; uint64 rejected = 3; }
+message AuthorLogPage { uint64 count = 1; repeated uint64 leaf_indexes = 2; repeated EntryKind kinds = 3; bytes entries_hash = 4; bytes previous = 5; uint64 names = 6; }
+message AuthorLogStart { uint64 leaf_index = 1; uint64 timestamp_ms = 2; }
 message Header { bytes chain_id = 1; uint64 epoch = 2; uint64 height = 3; bytes parent_hash = 4; uint64 timestamp_ms = 5; uint64 term = 6; uint32 rules_version = 7; uint64 tree_size = 8; bytes log_root = 9; bytes map_root = 10; bytes outcomes_root = 11; bytes members_hash = 12; bytes next_members_hash = 13; bool checkpoint = 14; uint64 raft_index = 15; }
 message Cosignature { bytes public_key = 1; uint64 cosigned_at_ms = 2; bytes signature = 3; }
 message Checkpoint { bytes:Header header = 1; repeated Cosignature cosignatures = 2; }
@@ -99,7 +102,12 @@ message ApplicantProof { bytes lottery_id = 1; uint64 serial = 2; bytes commitme
 message KvProof { bytes author = 1; string name = 2; MapProof author_proof = 3; MapProof latest = 4; repeated KvPage pages = 5; MapProof approver_proof = 6; }
 message KvPage { repeated KvVersion versions = 1; MapProof erased_kinds = 2; Checkpoint checkpoint = 3; repeated EpochChange epoch_changes = 4; }
 message KvVersion { KvState state = 1; SignedEntry entry = 2; MapProof erased = 3; repeated bytes path = 4; bytes:NamedValue value = 5; }
-message ProofFile { bytes:Genesis genesis = 1; Receipt receipt = 2; MapReceipt map_receipt = 3; ApplicantProof applicant = 4; bytes body = 5; KvProof kv = 6; repeated ReplacedState earlier_states = 7; ConsistencyReceipt consistency = 8; }
+message PastProof { KvProof versions = 1; repeated ChangeBounds bounds = 2; }
+message ChangeBounds { Checkpoint before = 1; Checkpoint after = 2; }
+message AuthorEntriesProof { bytes author = 1; uint64 from_ms = 2; uint64 to_ms = 3; MapProof author_proof = 4; MapProof start = 5; MapProof newest = 6; repeated AuthorEntriesPage pages = 7; Checkpoint checkpoint = 8; repeated EpochChange epoch_changes = 9; }
+message AuthorEntriesPage { AuthorLogPage page = 1; repeated AuthorEntry entries = 2; }
+message AuthorEntry { bytes:Envelope envelope = 1; repeated Signature signatures = 2; bytes parent_hash = 3; uint64 timestamp_ms = 4; bool is_approval = 5; }
+message ProofFile { bytes:Genesis genesis = 1; Receipt receipt = 2; MapReceipt map_receipt = 3; ApplicantProof applicant = 4; bytes body = 5; KvProof kv = 6; repeated ReplacedState earlier_states = 7; ConsistencyReceipt consistency = 8; PastProof past = 9; AuthorEntriesProof author_entries = 10; ActRange acts = 11; }
 message EquivocationFile { bytes:Genesis genesis = 1; repeated Equivocation equivocations = 2; repeated EpochChange epoch_changes = 3; }
 message LotteryFile { bytes:Genesis genesis = 1; MapReceipt lottery = 2; repeated MapReceipt attempts = 3; repeated LotteryPage pages = 4; repeated MapReceipt authors = 5; MapReceipt uncertified = 6; }
 message LotteryPage { Checkpoint checkpoint = 1; repeated EpochChange epoch_changes = 2; repeated RecordedEntry entries = 3; }
@@ -125,6 +133,7 @@ message WatchCheckpointsResponse { Checkpoint checkpoint = 1; }
 message Entry { SignedEntry entry = 1; uint64 leaf_index = 2; uint64 height = 3; uint64 timestamp_ms = 4; bytes parent_hash = 5; bytes author_id = 6; bool body_erased = 7; repeated uint32 erased_values = 8; }
 message GetEntryResponse { Entry entry = 1; }
 message ListEntriesResponse { repeated Entry entries = 1; string next_page_token = 2; uint64 next_leaf = 3; }
+message ListAuthorEntriesResponse { AuthorEntriesProof proof = 1; repeated AuthorEntriesPage pages = 2; uint64 next_before_page = 3; }
 message GetInclusionProofResponse { InclusionProof proof = 1; Checkpoint checkpoint = 2; }
 message BatchGetInclusionProofsResponse { repeated InclusionProof proofs = 1; Checkpoint checkpoint = 2; }
 message GetConsistencyProofResponse { ConsistencyProof proof = 1; }
@@ -135,6 +144,7 @@ message StreamBlocksResponse { Block block = 1; Checkpoint checkpoint = 2; bool 
 message GetMapProofResponse { MapReceipt receipt = 1; }
 message GetValueResponse { KvProof proof = 1; }
 message ListVersionsResponse { KvProof proof = 1; KvPage page = 2; uint64 next_from_version = 3; }
+message GetPastValueResponse { PastProof proof = 1; }
 message BatchGetVersionsResponse { repeated MapProof proofs = 1; Checkpoint checkpoint = 2; }
 message BatchGetValuesResponse { repeated MapProof proofs = 1; KvPage page = 2; }
 message BatchGetOwnBodiesResponse { uint64 member = 1; repeated bytes bodies = 2; }
@@ -184,5 +194,6 @@ message GetLotteryResponse { LotteryState lottery = 1; MapReceipt receipt = 2; }
 message LotterySummary { bytes lottery_id = 1; LotteryState lottery = 2; }
 message ListLotteriesResponse { repeated LotterySummary lotteries = 1; string next_page_token = 2; }
 message GetApplicantProofResponse { ApplicantProof proof = 1; }
+message GetLotteryRecordResponse { LotteryFile record = 1; uint64 next_leaf = 2; }
 message ListResultsResponse { repeated uint64 serials = 1; uint64 first_rank = 2; string next_page_token = 3; }
 """

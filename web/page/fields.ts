@@ -103,6 +103,10 @@ export const messages: { [name: string]: Field[] } = {
     [4, "holders", "bytes", "持码人的证件", "Identity documents of the holders"],
     [5, "renew", "bool", "续期", "Renewal"],
   ],
+  Condition: [
+    [1, "name_hash", "bytes", "单位和名称的指纹", "Hash of author and name"],
+    [2, "version", "number", "版本", "Version"],
+  ],
   Contributor: [
     [1, "institution", "text", "名称", "Name"],
     [2, "seed_key", "bytes", "参与摇号的密钥", "Key for contributions"],
@@ -226,6 +230,7 @@ export const messages: { [name: string]: Field[] } = {
     [4, "value", "bytes", "内容", "Value"],
     [5, "salt", "bytes", "随机数", "Salt"],
     [6, "padding", "bytes", "填充", "Padding"],
+    [7, "reason", "text", "撤销理由", "Reason for the deletion"],
   ],
   Objection: [
     [1, "lottery_id", "bytes", "摇号", "Lottery"],
@@ -370,6 +375,7 @@ export const messages: { [name: string]: Field[] } = {
   Transaction: [
     [1, "root", "bytes", "全部写入项的指纹", "Hash of all writes"],
     [2, "writes", "Write[]", "写入项", "Writes"],
+    [3, "conditions", "Condition[]", "前提条件", "Conditions"],
   ],
   UnitChoice: [
     [1, "serial", "number", "序号", "Serial"],
@@ -387,6 +393,7 @@ export const messages: { [name: string]: Field[] } = {
     [2, "version", "number", "版本", "Version"],
     [3, "commitment", "bytes", "内容的指纹", "Hash of the value"],
     [4, "restricted", "bool", "不公开", "Restricted"],
+    [5, "deleted", "bool", "撤销", "Deletion"],
   ],
 };
 

@@ -4,6 +4,7 @@
 //! first two institutions are united: one alone cannot hide an entry. Where too few answer, callers read the log.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::time::Duration;
 
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
@@ -68,18 +69,18 @@ impl IndexPolicy {
         }
     }
 
-    /// Fails if the search would have to read much of the log, from `start_leaf` on, and the caller did not ask for that.
+    /// Fails if the search would have to read too many `unread` leaves of the log, and the caller did not ask for that.
     pub(crate) fn check_log_fallback(
         self,
         session: &Session,
         checkpoint: &CertifiedCheckpoint,
-        start_leaf: u64,
+        unread: Range<u64>,
     ) -> Result<(), Failure> {
         // A closed session gets no index either, and the request for the log reports the real cause.
         if self.without_index || session.closer().is_closed() {
             return Ok(());
         }
-        let Err(error) = indexes::check_unread(start_leaf, checkpoint.header().tree_size) else {
+        let Err(error) = indexes::check_unread(unread.start, unread.end) else {
             return Ok(());
         };
         // A retry can help only if the session has enough nodes.

@@ -1,7 +1,7 @@
 //! How a call ends: with an outcome for each value, or stopped before that.
 
 pub use cairn_json::kv::Written;
-use cairn_ledger::apps::kv::decide::{Decision, Outcome, Write};
+use cairn_ledger::apps::kv::decide::{Action, Decision, Outcome, Write};
 use cairn_ledger::entry::NotSigned;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify::Content;
@@ -20,6 +20,8 @@ pub struct Row {
     pub written: Option<Written>,
     /// The number of the latest version that the call has seen.
     pub(crate) latest_version: u64,
+    /// Whether that version is public.
+    pub(crate) is_latest_public: bool,
     /// The version that the value was to get, if another entry has taken that version. Otherwise 0.
     pub(crate) lost_version: u64,
 }
@@ -32,6 +34,7 @@ impl Row {
             is_uncompared: false,
             written: None,
             latest_version: 0,
+            is_latest_public: false,
             lost_version: 0,
         }
     }
@@ -105,7 +108,8 @@ impl Report {
             })
             .unzip();
         let reason = outcome.refusal().filter(|_| !names.is_empty())?;
-        let message = if outcome == Outcome::Conflicting && self.is_stopped && writes.len() > 1 {
+        let is_one_value = matches!(writes, [only] if only.action == Action::Put);
+        let message = if outcome == Outcome::Conflicting && self.is_stopped && !is_one_value {
             Outcome::transaction_failure(&remarks)
         } else {
             outcome.failure(&remarks, writes.len())

@@ -13,7 +13,7 @@ use crate::data::log::TreeHash;
 use crate::encoding::canonical;
 use crate::hash::{self, Hash};
 
-/// The most writes of one transaction.
+/// The most writes and conditions of one transaction.
 pub const MAX_WRITES: usize = 1_000;
 /// The hash function of the tree.
 pub(crate) const TREE: TreeHash = TreeHash::Blake3;
@@ -23,6 +23,8 @@ pub(crate) const SEGMENT: usize = 16;
 pub(crate) const VALUES_FIELD: u32 = 4;
 /// The number of the field `writes` in `Transaction`.
 const WRITES_FIELD: u32 = 2;
+/// The number of the field `conditions` in `Transaction`.
+const CONDITIONS_FIELD: u32 = 3;
 
 /// Why an entry's writes or values are invalid.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
@@ -31,7 +33,7 @@ pub enum TransactionError {
     #[error("the body is not a canonical Transaction")]
     NotCanonical,
     /// There are no writes, or too many.
-    #[error("a transaction has 1 to {MAX_WRITES} writes")]
+    #[error("a transaction has 1 to {MAX_WRITES} writes, and its conditions count as writes")]
     Count,
     /// A write lacks a field.
     #[error("write {0} needs a name_hash and a commitment of 32 bytes each, and a version")]
@@ -39,6 +41,11 @@ pub enum TransactionError {
     /// The writes are not sorted, or a name occurs twice.
     #[error("the writes must be sorted by name_hash, and each name may occur only once")]
     Order,
+    /// The conditions are malformed.
+    #[error(
+        "each condition needs a name_hash of 32 bytes that is not written, and the conditions must be sorted by it"
+    )]
+    Conditions,
     /// The root is not that of the writes.
     #[error("the body's root and the envelope's subject must be the Merkle root of the writes")]
     Root,
@@ -58,12 +65,20 @@ pub fn writes(body: &Bytes) -> Result<Vec<v1::Write>, TransactionError> {
     decode(body).map(|transaction| transaction.writes)
 }
 
+/// Decodes the conditions in the body of a transaction.
+pub fn conditions(body: &Bytes) -> Result<Vec<v1::Condition>, TransactionError> {
+    decode(body).map(|transaction| transaction.conditions)
+}
+
 /// Writes are counted before any is decoded, because two bytes can encode one that needs eighty bytes of memory.
-fn decode(body: &Bytes) -> Result<v1::Transaction, TransactionError> {
-    let count = canonical::elements(body, WRITES_FIELD)
-        .take(MAX_WRITES + 1)
-        .count();
-    if !(1..=MAX_WRITES).contains(&count) {
+pub(crate) fn decode(body: &Bytes) -> Result<v1::Transaction, TransactionError> {
+    let count = |field| {
+        canonical::elements(body, field)
+            .take(MAX_WRITES + 1)
+            .count()
+    };
+    let writes = count(WRITES_FIELD);
+    if writes == 0 || writes + count(CONDITIONS_FIELD) > MAX_WRITES {
         return Err(TransactionError::Count);
     }
     canonical::decode_shared(body).map_err(|_| TransactionError::NotCanonical)
@@ -75,19 +90,12 @@ pub(crate) fn write_at(body: &Bytes, position: u16) -> Option<v1::Write> {
     canonical::decode_shared(&write).ok()
 }
 
-/// The hash of a write's leaf: name hash (32) ‖ version (8, big-endian) ‖ commitment (32) ‖ restricted (1).
+/// The hash of a write's leaf: name hash (32) ‖ version (8, big-endian) ‖ commitment (32) ‖ flags (1). Bit 0 of the
+/// flags is `restricted`, and bit 1 is `deleted`.
 pub(crate) fn leaf_hash(write: &v1::Write) -> Hash {
     let version = write.version.to_be_bytes();
-    let restricted = [u8::from(write.restricted)];
-    TREE.leaf(
-        &[
-            &write.name_hash[..],
-            &version,
-            &write.commitment,
-            &restricted,
-        ]
-        .concat(),
-    )
+    let flags = [u8::from(write.restricted) | u8::from(write.deleted) << 1];
+    TREE.leaf(&[&write.name_hash[..], &version, &write.commitment, &flags].concat())
 }
 
 /// The lower hashes of the tree of a transaction's writes. Admission computes them, and the rule stores them.
@@ -140,6 +148,7 @@ pub fn check(
     let v1::Transaction {
         root: stated_root,
         writes,
+        conditions,
     } = decode(body)?;
     let is_incomplete = |write: &v1::Write| {
         write.name_hash.len() != 32 || write.commitment.len() != 32 || write.version == 0
@@ -150,6 +159,7 @@ pub fn check(
     if !writes.is_sorted_by(|a, b| a.name_hash < b.name_hash) {
         return Err(TransactionError::Order);
     }
+    check_conditions(&conditions, &writes)?;
     let tree = WriteTree::new(&writes);
     if stated_root != tree.root().0[..] || stated_root != envelope.subject {
         return Err(TransactionError::Root);
@@ -159,6 +169,22 @@ pub fn check(
     }
     check_values(&writes, values, |_| false)?;
     Ok(tree)
+}
+
+/// `writes` must be sorted.
+fn check_conditions(
+    conditions: &[v1::Condition],
+    writes: &[v1::Write],
+) -> Result<(), TransactionError> {
+    let is_other_name = |condition: &v1::Condition| {
+        let written = writes.binary_search_by(|write| write.name_hash.cmp(&condition.name_hash));
+        condition.name_hash.len() == 32 && written.is_err()
+    };
+    let is_sorted = conditions.is_sorted_by(|a, b| a.name_hash < b.name_hash);
+    if !is_sorted || !conditions.iter().all(is_other_name) {
+        return Err(TransactionError::Conditions);
+    }
+    Ok(())
 }
 
 /// Checks the values of a recorded entry, of any kind, as a node has sent it. `body` must be the envelope's, or empty.

@@ -5,10 +5,12 @@
 //! - `rejection`: how a rule rejects an entry.
 //! - `signers`: which author a key belongs to.
 //! - `allowance`: the hourly quotas of authors.
+//! - `author_log`: the list of each author's entries.
 //! - `idempotency`: keys under which an entry is recorded at most once.
 //! - `roster_tags`: finds duplicates in rosters. Only lotteries use it, but `ctx` holds its cache.
 
 pub mod allowance;
+pub mod author_log;
 pub(crate) mod ctx;
 pub mod idempotency;
 pub(crate) mod rejection;

@@ -80,7 +80,7 @@ pub struct Version {
     pub is_public: bool,
     /// Its value, or why the proof lacks it.
     pub content: Content,
-    /// The name. Empty unless the value is present.
+    /// The name. Empty if it is withheld or erased.
     pub name: String,
 }
 
@@ -106,15 +106,47 @@ pub enum Content {
     Withheld,
     /// The erasure at this leaf covers it.
     Erased(u64),
+    /// The version deletes the name. That is public, even if the name is restricted.
+    Deleted(DeletionReason),
+}
+
+/// What a proof shows of the reason for a deletion. The name is shown exactly if the reason is.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum DeletionReason {
+    /// The reason, which is empty if the author gave none.
+    Given(String),
+    /// It is restricted and not erased, and the node has not shown it.
+    Withheld,
+    /// The erasure at this leaf covers it.
+    Erased(u64),
 }
 
 impl Content {
+    /// The content of a write whose `NamedValue` is shown.
+    pub fn shown(value: &v1::NamedValue, is_deletion: bool) -> Content {
+        if is_deletion {
+            Content::Deleted(DeletionReason::Given(value.reason.clone()))
+        } else {
+            Content::Present(value.value.clone())
+        }
+    }
+
+    /// The content of a write whose `NamedValue` is erased by the entry at a leaf, or else withheld.
+    pub fn missing(erased_by: Option<u64>, is_deletion: bool) -> Content {
+        if is_deletion {
+            Content::Deleted(erased_by.map_or(DeletionReason::Withheld, DeletionReason::Erased))
+        } else {
+            erased_by.map_or(Content::Withheld, Content::Erased)
+        }
+    }
+
     /// The name for programs.
     pub fn key(&self) -> &'static str {
         match self {
             Content::Present(_) => "present",
             Content::Withheld => "withheld",
             Content::Erased(_) => "erased",
+            Content::Deleted(_) => "deleted",
         }
     }
 
@@ -122,6 +154,35 @@ impl Content {
     pub fn value(&self) -> Option<&Bytes> {
         match self {
             Content::Present(value) => Some(value),
+            _ => None,
+        }
+    }
+
+    /// Whether the version deletes the name.
+    pub fn is_deleted(&self) -> bool {
+        matches!(self, Content::Deleted(_))
+    }
+
+    /// The reason for a deletion, if there is one and it is shown.
+    pub fn reason(&self) -> Option<&str> {
+        match self {
+            Content::Deleted(DeletionReason::Given(reason)) if !reason.is_empty() => Some(reason),
+            _ => None,
+        }
+    }
+
+    /// Whether the value, or the name and the reason of a deletion, are withheld.
+    pub fn is_withheld(&self) -> bool {
+        matches!(
+            self,
+            Content::Withheld | Content::Deleted(DeletionReason::Withheld)
+        )
+    }
+
+    /// The leaf of the erasure that covers the value, or the name and the reason of a deletion.
+    pub fn erased_by(&self) -> Option<u64> {
+        match self {
+            Content::Erased(leaf) | Content::Deleted(DeletionReason::Erased(leaf)) => Some(*leaf),
             _ => None,
         }
     }
@@ -152,6 +213,17 @@ pub fn own_kv(
     checkpoint: CertifiedCheckpoint,
     proof: &v1::KvProof,
 ) -> Result<VerifiedName, VerifyError> {
+    let key = latest_key(&name_hash(&proof.author, &proof.name));
+    versions_from(chain, checkpoint, proof, &key)
+}
+
+/// Verifies the versions of a proof whose newest state is under this `key` of the map.
+pub(super) fn versions_from(
+    chain: &Chain,
+    checkpoint: CertifiedCheckpoint,
+    proof: &v1::KvProof,
+    key: &Hash,
+) -> Result<VerifiedName, VerifyError> {
     // With an id of another length, a part of it could pass for a part of the name.
     require(proof.author.len() == 32, "author's id of 32 bytes")?;
     // The absence of a name with a hidden character could pass for that of the name without it.
@@ -160,8 +232,7 @@ pub fn own_kv(
     let author: Option<v1::Author> = proven(&checkpoint, &author, proof.author_proof.as_ref())?;
     let approver = approver(&checkpoint, author.as_ref(), proof.approver_proof.as_ref())?;
     let subject = name_hash(&proof.author, &proof.name);
-    let latest: Option<v1::KvState> =
-        proven(&checkpoint, &latest_key(&subject), proof.latest.as_ref())?;
+    let latest: Option<v1::KvState> = proven(&checkpoint, key, proof.latest.as_ref())?;
 
     // The hash that the next state must have. Empty: there is no further one.
     let mut expected = latest.map(|it| link(&it).to_bytes()).unwrap_or_default();
@@ -308,7 +379,10 @@ fn certify(chain: &Chain, page: &v1::KvPage) -> Result<CertifiedCheckpoint, Veri
     certified(chain, &page.epoch_changes, page.checkpoint.as_ref())
 }
 
-fn verify_signature(header: &v1::Header, given: &v1::KvVersion) -> Result<(), VerifyError> {
+pub(super) fn verify_signature(
+    header: &v1::Header,
+    given: &v1::KvVersion,
+) -> Result<(), VerifyError> {
     let entry = given.entry.as_ref().ok_or(VerifyError::Missing("entry"))?;
     admission::verify_recorded_signatures(header, &entry.envelope, &entry.signatures)?;
     Ok(())
@@ -378,14 +452,15 @@ fn version(
     let mut name = String::new();
     let content = if encoded.is_empty() {
         require(!is_public, "value of a public version")?;
-        missing_value(checkpoint, page, given, &state)?
+        Content::missing(erased_by(checkpoint, page, given, &state)?, state.deleted)
     } else {
         require(given.erased.is_none(), "use for an erasure")?;
         let value = canonical::decode::<v1::NamedValue>(encoded).map_err(|_| VerifyError::Body)?;
         // So the signature shows the order of the values, whatever the members have certified.
         require(value.version == state.version, "body of this version")?;
+        let content = Content::shown(&value, state.deleted);
         name = value.name;
-        Content::Present(value.value)
+        content
     };
     Ok(Version {
         state,
@@ -406,6 +481,7 @@ fn named_value_body<'a>(
 ) -> Result<&'a [u8], VerifyError> {
     let is_about = envelope.kind() == EntryKind::NamedValue && envelope.subject == subject.0[..];
     require(is_about, "entry about this name")?;
+    require(!state.deleted, "transaction of a deletion")?;
     require(
         state.commitment == envelope.body_hash,
         "entry with the commitment of its version",
@@ -438,6 +514,7 @@ fn transaction_value<'a>(
         version: state.version,
         commitment: state.commitment.clone(),
         restricted: state.restricted,
+        deleted: state.deleted,
     });
     let root = Hash::from_slice(&envelope.subject).unwrap_or_default();
     let included = log::read_path(&given.path).and_then(|path| {
@@ -456,13 +533,13 @@ fn transaction_value<'a>(
     Ok(&given.value)
 }
 
-/// Whether a restricted value that the proof lacks is erased, or only withheld.
-fn missing_value(
+/// The leaf of the erasure that covers a restricted value which the proof lacks. `None`: the value is only withheld.
+fn erased_by(
     checkpoint: &CertifiedCheckpoint,
     page: &v1::KvPage,
     given: &v1::KvVersion,
     state: &v1::KvState,
-) -> Result<Content, VerifyError> {
+) -> Result<Option<u64>, VerifyError> {
     let named = map_key(ERASED_NAMESPACE, &erasure_key(state));
     let named: Option<v1::ErasedState> = proven(checkpoint, &named, given.erased.as_ref())?;
     let kinds = map_key(ERASED_KINDS_NAMESPACE, &[]);
@@ -471,15 +548,14 @@ fn missing_value(
         |kind: &v1::ErasedKind| erased::covers_values(kind, Position::Leaf(state.leaf_index));
     let of_kind = kinds.unwrap_or_default().kinds.into_iter().find(covers);
     let leaf = named.map(|named| named.leaf_index);
-    let leaf = leaf.or(of_kind.map(|kind| kind.leaf_index));
-    Ok(leaf.map_or(Content::Withheld, Content::Erased))
+    Ok(leaf.or(of_kind.map(|kind| kind.leaf_index)))
 }
 
-fn require(holds: bool, lacking: &'static str) -> Result<(), VerifyError> {
+pub(super) fn require(holds: bool, lacking: &'static str) -> Result<(), VerifyError> {
     holds.then_some(()).ok_or(VerifyError::Missing(lacking))
 }
 
-fn proven<M: Message + Default + Described>(
+pub(super) fn proven<M: Message + Default + Described>(
     checkpoint: &CertifiedCheckpoint,
     key: &Hash,
     proof: Option<&v1::MapProof>,

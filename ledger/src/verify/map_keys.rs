@@ -8,10 +8,10 @@ use crate::apps::{evidence, kv, lottery};
 use crate::data::records::erased;
 use crate::governance::{members, upgrade};
 use crate::hash::Hash;
-use crate::runtime::{allowance, idempotency, signers};
+use crate::runtime::{allowance, author_log, idempotency, signers};
 
 /// The namespaces of all editions.
-const NAMESPACES: [&str; 37] = [
+const NAMESPACES: [&str; 38] = [
     signers::NAMESPACE,
     signers::KEY_NAMESPACE,
     signers::SEED_KEY_NAMESPACE,
@@ -20,6 +20,7 @@ const NAMESPACES: [&str; 37] = [
     members::PREPARED_NAMESPACE,
     upgrade::NAMESPACE,
     allowance::NAMESPACE,
+    author_log::NAMESPACE,
     idempotency::NAMESPACE,
     evidence::NAMESPACE,
     kv::NAMESPACE,

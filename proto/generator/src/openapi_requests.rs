@@ -6,18 +6,22 @@ use serde_json::{Value, json};
 const ID: &str = "9f03c1a47be15c0f41d23b6a8d29e1074f6b0a5c72d9e8134a60bc5d17f2e907";
 
 /// The methods that read the current state, and therefore need a recent certificate.
-const CURRENT_STATE: [&str; 13] = [
+const CURRENT_STATE: [&str; 17] = [
     "BatchGetStatus",
     "BatchGetValues",
     "BatchGetVersions",
     "GetApplicantProof",
     "GetLottery",
+    "GetLotteryRecord",
     "GetMapProof",
+    "GetPastValue",
     "GetStatus",
     "GetValue",
+    "ListAuthorEntries",
     "ListLotteries",
     "ListNames",
     "ListOrders",
+    "ListPublicNames",
     "ListResults",
     "ListVersions",
 ];
@@ -67,7 +71,7 @@ pub fn with_example(mut schema: Value, name: &str) -> Value {
         "namespace" => json!("evidence"),
         "key" => json!(ID),
         "name" => json!("licence/17"),
-        "from_ms" => json!(1_780_272_000_000_u64),
+        "from_ms" | "at_ms" => json!(1_780_272_000_000_u64),
         "to_ms" => json!(1_782_864_000_000_u64),
         "page_size" => json!(20),
         "height" | "leaf_index" | "serial" | "start_leaf" => json!(17),
@@ -89,6 +93,8 @@ pub fn body_example(request: &str) -> Option<Value> {
         "body": { "hash": ID, "title": "Minutes" },
         "signatures": [{ "public_key": ID, "purpose": "author", "signature": ID.repeat(2) }],
     });
+    let signature = json!({ "public_key": ID, "signature": ID.repeat(2) });
+    let query = json!({ "at_ms": 1_780_272_000_000_u64, "signature": signature });
     Some(match request {
         "SubmitEntryRequest" | "CheckEntryRequest" => json!({ "entry": entry }),
         "BatchGetStatusRequest" => json!({ "codes": [ID] }),
@@ -101,6 +107,13 @@ pub fn body_example(request: &str) -> Option<Value> {
             "cosignatures": [{ "public_key": ID, "cosigned_at_ms": 1_780_272_000_000_u64, "signature": ID.repeat(2) }],
         }}),
         "ListNamesRequest" => json!({ "author": ID }),
+        "ListPublicNamesRequest" => json!({ "author": ID, "prefix": "licence/" }),
+        "SendMessageRequest" => json!({ "message": {
+            "message": { "sent_ms": 1_780_272_000_000_u64, "draft": { "entry": entry, "action": "share" } },
+            "signature": signature,
+        }}),
+        "ListMessagesRequest" => json!({ "query": query }),
+        "GetMessageRequest" => json!({ "query": query, "id": ID }),
         "ListLeavesRequest" => json!({ "kinds": ["lottery-open"] }),
         "BatchGetInclusionProofsRequest" | "BatchGetEntriesRequest" => {
             json!({ "leaf_indexes": [0, 17] })

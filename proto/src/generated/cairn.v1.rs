@@ -1477,6 +1477,10 @@ pub struct NamedValue {
     /// Zeros, so that the length of a restricted body does not reveal which value it contains. Since edition 8.
     #[prost(bytes = "bytes", tag = "6")]
     pub padding: ::prost::bytes::Bytes,
+    /// Why the name is deleted, in at most 1,000 bytes. Only a deletion in a transaction can have a reason, and a deletion
+    /// has no value. Since edition 11.
+    #[prost(string, tag = "7")]
+    pub reason: ::prost::alloc::string::String,
 }
 /// The map's value under ("kv", name hash) for the latest version, and under ("kv", name hash ‖ version) for an earlier
 /// version.
@@ -1512,6 +1516,13 @@ pub struct KvState {
     /// 32 bytes, or absent: the key with which the author's approver co-signed the entry. Since edition 10.
     #[prost(bytes = "bytes", tag = "10")]
     pub approved_by: ::prost::bytes::Bytes,
+    /// Whether this version deletes the name. Since edition 11.
+    #[prost(bool, tag = "11")]
+    pub deleted: bool,
+    /// The position of the name among those that the author has created from edition 11 on, from 1. Absent if the name is
+    /// older. Since edition 11.
+    #[prost(uint64, tag = "12")]
+    pub name_number: u64,
 }
 /// Writes several names of one author atomically. This body is public. The values are stored separately, in
 /// SignedEntry.values, so that each value can be proven, withheld and erased individually.
@@ -1523,6 +1534,20 @@ pub struct Transaction {
     /// 1 to 1,000 writes, sorted by name hash. Since edition 10.
     #[prost(message, repeated, tag = "2")]
     pub writes: ::prost::alloc::vec::Vec<Write>,
+    /// The versions that other names must have, sorted by name hash. A transaction has at most 1,000 writes and conditions
+    /// in all. Since edition 11.
+    #[prost(message, repeated, tag = "3")]
+    pub conditions: ::prost::alloc::vec::Vec<Condition>,
+}
+/// Requires the version of a name that the transaction does not write.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Condition {
+    /// 32 bytes: as in NamedValue. Since edition 11.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub name_hash: ::prost::bytes::Bytes,
+    /// The name's latest version, or 0 if the name must never have been written. Since edition 11.
+    #[prost(uint64, tag = "2")]
+    pub version: u64,
 }
 /// One write of a transaction.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1539,6 +1564,9 @@ pub struct Write {
     /// Whether the value is restricted, and can be erased. Since edition 10.
     #[prost(bool, tag = "4")]
     pub restricted: bool,
+    /// Whether the write deletes the name. Since edition 11.
+    #[prost(bool, tag = "5")]
+    pub deleted: bool,
 }
 /// The status of a health code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
@@ -2044,6 +2072,41 @@ pub struct AuthorHour {
     /// The part of `recorded` that rejected entries make up.
     #[prost(uint64, tag = "3")]
     pub rejected: u64,
+}
+/// One page of an author's log, which lists the accepted entries that the author has signed or approved from edition 11
+/// on. The map has the last page under ("author log", id), and each earlier page under ("author log", id ‖ page number).
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AuthorLogPage {
+    /// The number of entries on this page and on all earlier pages. Every page but the last has 64. Since edition 11.
+    #[prost(uint64, tag = "1")]
+    pub count: u64,
+    /// The leaves of this page's entries, in log order. Since edition 11.
+    #[prost(uint64, repeated, tag = "2")]
+    pub leaf_indexes: ::prost::alloc::vec::Vec<u64>,
+    /// The kind of each entry. Since edition 11.
+    #[prost(enumeration = "EntryKind", repeated, tag = "3")]
+    pub kinds: ::prost::alloc::vec::Vec<i32>,
+    /// 32 bytes: the running hash of this page's entries. Since edition 11.
+    #[prost(bytes = "bytes", tag = "4")]
+    pub entries_hash: ::prost::bytes::Bytes,
+    /// 32 bytes: the hash of the previous page. Absent on the first page. Since edition 11.
+    #[prost(bytes = "bytes", tag = "5")]
+    pub previous: ::prost::bytes::Bytes,
+    /// The number of names that the author has created from edition 11 on, including deleted names. Only the last page has
+    /// the current number. Since edition 11.
+    #[prost(uint64, tag = "6")]
+    pub names: u64,
+}
+/// The map's value under ("author log", no key): where the authors' logs begin. A ledger that was founded in edition 11
+/// or later has no such value, because its logs begin with the genesis.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AuthorLogStart {
+    /// The size of the ledger's log before the first block of edition 11. Since edition 11.
+    #[prost(uint64, tag = "1")]
+    pub leaf_index: u64,
+    /// The timestamp of that block. Since edition 11.
+    #[prost(uint64, tag = "2")]
+    pub timestamp_ms: u64,
 }
 /// The header of a block. Members cosign the hash of the header.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -4922,6 +4985,89 @@ pub struct KvVersion {
     #[prost(bytes = "bytes", tag = "5")]
     pub value: ::prost::bytes::Bytes,
 }
+/// Proves offline which versions a name had in the past, and when each change took effect.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PastProof {
+    /// Consecutive versions on one page, newest first. If the newest of them is not the latest version of the name,
+    /// `latest` proves the state of that version under its key as an earlier version.
+    #[prost(message, optional, tag = "1")]
+    pub versions: ::core::option::Option<KvProof>,
+    /// One for each version, in the same order.
+    #[prost(message, repeated, tag = "2")]
+    pub bounds: ::prost::alloc::vec::Vec<ChangeBounds>,
+}
+/// Two certified checkpoints between which a version took effect. The changes of members on the version's page also lead
+/// to these checkpoints.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ChangeBounds {
+    /// A checkpoint whose log does not have the version's entry yet, with the latest cosignatures that the node has stored.
+    #[prost(message, optional, tag = "1")]
+    pub before: ::core::option::Option<Checkpoint>,
+    /// The first certified checkpoint that covers the version's entry, with the earliest cosignatures.
+    #[prost(message, optional, tag = "2")]
+    pub after: ::core::option::Option<Checkpoint>,
+}
+/// Proves offline that a list has all accepted entries that an author has signed or approved in a period. It covers
+/// only the time from edition 11 on.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct AuthorEntriesProof {
+    /// 32 bytes: the author's id.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub author: ::prost::bytes::Bytes,
+    /// The start of the period in ledger time, in milliseconds since 1970. Absent: the start of the author's log.
+    #[prost(uint64, tag = "2")]
+    pub from_ms: u64,
+    /// The end of the period (exclusive). Absent: the checkpoint.
+    #[prost(uint64, tag = "3")]
+    pub to_ms: u64,
+    /// The proof of the Author in the map.
+    #[prost(message, optional, tag = "4")]
+    pub author_proof: ::core::option::Option<MapProof>,
+    /// The proof of the AuthorLogStart in the map, or a proof of absence.
+    #[prost(message, optional, tag = "5")]
+    pub start: ::core::option::Option<MapProof>,
+    /// The proof of the newest of the pages in the map, or the proof that the author has no log.
+    #[prost(message, optional, tag = "6")]
+    pub newest: ::core::option::Option<MapProof>,
+    /// Consecutive pages, newest first.
+    #[prost(message, repeated, tag = "7")]
+    pub pages: ::prost::alloc::vec::Vec<AuthorEntriesPage>,
+    /// The certified checkpoint of the three proofs.
+    #[prost(message, optional, tag = "8")]
+    pub checkpoint: ::core::option::Option<Checkpoint>,
+    /// The changes of members that lead to the checkpoint's epoch, as in Receipt.
+    #[prost(message, repeated, tag = "9")]
+    pub epoch_changes: ::prost::alloc::vec::Vec<EpochChange>,
+}
+/// A page of an author's log, with the entries.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct AuthorEntriesPage {
+    /// The page in the map.
+    #[prost(message, optional, tag = "1")]
+    pub page: ::core::option::Option<AuthorLogPage>,
+    /// One for each leaf of the page, in the same order.
+    #[prost(message, repeated, tag = "2")]
+    pub entries: ::prost::alloc::vec::Vec<AuthorEntry>,
+}
+/// An entry in an author's log, without the body.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct AuthorEntry {
+    /// Canonical bytes of the Envelope.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub envelope: ::prost::bytes::Bytes,
+    /// The entry's signatures, as in SignedEntry.
+    #[prost(message, repeated, tag = "2")]
+    pub signatures: ::prost::alloc::vec::Vec<Signature>,
+    /// 32 bytes: LogLeaf.parent_hash of the entry.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub parent_hash: ::prost::bytes::Bytes,
+    /// Timestamp of the entry's block.
+    #[prost(uint64, tag = "4")]
+    pub timestamp_ms: u64,
+    /// Whether the author has only approved the entry.
+    #[prost(bool, tag = "5")]
+    pub is_approval: bool,
+}
 /// A proof together with the genesis, so that a verifier needs only the chain id. `cairn proof get` writes this message
 /// as text (RFC 7468) with the label CAIRN PROOF.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -4929,7 +5075,7 @@ pub struct ProofFile {
     /// Canonical bytes of the Genesis.
     #[prost(bytes = "bytes", tag = "1")]
     pub genesis: ::prost::bytes::Bytes,
-    /// A proof about an entry. Exactly one of the fields 2, 3, 4, 6 and 8 is present.
+    /// A proof about an entry. Exactly one of the fields 2, 3, 4, 6, 8, 9 and 10 is present.
     #[prost(message, optional, tag = "2")]
     pub receipt: ::core::option::Option<Receipt>,
     /// A proof about the map.
@@ -4950,6 +5096,15 @@ pub struct ProofFile {
     /// A proof about two checkpoints.
     #[prost(message, optional, tag = "8")]
     pub consistency: ::core::option::Option<ConsistencyReceipt>,
+    /// A proof about the past of a name.
+    #[prost(message, optional, tag = "9")]
+    pub past: ::core::option::Option<PastProof>,
+    /// A proof about all entries of an author.
+    #[prost(message, optional, tag = "10")]
+    pub author_entries: ::core::option::Option<AuthorEntriesProof>,
+    /// Consecutive acts of an authority. Optional, and allowed only with the map_receipt of that authority's log.
+    #[prost(message, optional, tag = "11")]
+    pub acts: ::core::option::Option<ActRange>,
 }
 /// Evidence of equivocation together with the genesis, so that a verifier needs only the chain id. `cairn audit  evidence` writes this message as text (RFC 7468) with the label CAIRN EQUIVOCATIONS.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -5974,6 +6129,7 @@ pub mod inbox_service_client {
             self
         }
         /// Stores a message, and copies it to the nodes of the other members.
+        /// HTTP: POST /api/v1/inbox
         pub async fn send_message(
             &mut self,
             request: impl tonic::IntoRequest<super::SendMessageRequest>,
@@ -5999,6 +6155,7 @@ pub mod inbox_service_client {
             self.inner.unary(req, path, codec).await
         }
         /// Returns the ids of all messages that an author is allowed to read.
+        /// HTTP: POST /api/v1/inbox/ids
         pub async fn list_messages(
             &mut self,
             request: impl tonic::IntoRequest<super::ListMessagesRequest>,
@@ -6024,6 +6181,7 @@ pub mod inbox_service_client {
             self.inner.unary(req, path, codec).await
         }
         /// Returns one message, if the author is allowed to read it.
+        /// HTTP: POST /api/v1/inbox/message
         pub async fn get_message(
             &mut self,
             request: impl tonic::IntoRequest<super::GetMessageRequest>,
@@ -6066,6 +6224,7 @@ pub mod inbox_service_server {
     #[async_trait]
     pub trait InboxService: std::marker::Send + std::marker::Sync + 'static {
         /// Stores a message, and copies it to the nodes of the other members.
+        /// HTTP: POST /api/v1/inbox
         async fn send_message(
             &self,
             request: tonic::Request<super::SendMessageRequest>,
@@ -6074,6 +6233,7 @@ pub mod inbox_service_server {
             tonic::Status,
         >;
         /// Returns the ids of all messages that an author is allowed to read.
+        /// HTTP: POST /api/v1/inbox/ids
         async fn list_messages(
             &self,
             request: tonic::Request<super::ListMessagesRequest>,
@@ -6082,6 +6242,7 @@ pub mod inbox_service_server {
             tonic::Status,
         >;
         /// Returns one message, if the author is allowed to read it.
+        /// HTTP: POST /api/v1/inbox/message
         async fn get_message(
             &self,
             request: tonic::Request<super::GetMessageRequest>,
@@ -6634,6 +6795,35 @@ pub struct ListEntriesResponse {
     /// new entries.
     #[prost(uint64, tag = "3")]
     pub next_leaf: u64,
+}
+/// The request of ListAuthorEntries.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListAuthorEntriesRequest {
+    /// 32 bytes: the author's id.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub author: ::prost::bytes::Bytes,
+    /// The start of the period in ledger time, in milliseconds since 1970. With 0, the list starts with the author's log.
+    #[prost(uint64, tag = "2")]
+    pub from_ms: u64,
+    /// The end of the period (exclusive). With 0, the period extends to the newest checkpoint.
+    #[prost(uint64, tag = "3")]
+    pub to_ms: u64,
+    /// The next_before_page of the previous response, or 0 for the first request.
+    #[prost(uint64, tag = "4")]
+    pub before_page: u64,
+}
+/// The response of ListAuthorEntries.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListAuthorEntriesResponse {
+    /// The proof, including the newest pages. Set only if before_page is 0.
+    #[prost(message, optional, tag = "1")]
+    pub proof: ::core::option::Option<AuthorEntriesProof>,
+    /// The next pages, if before_page is not 0. Append them to the pages of the proof.
+    #[prost(message, repeated, tag = "2")]
+    pub pages: ::prost::alloc::vec::Vec<AuthorEntriesPage>,
+    /// The before_page for the next request, or 0 if the proof is complete.
+    #[prost(uint64, tag = "3")]
+    pub next_before_page: u64,
 }
 /// The request of GetInclusionProof.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -7322,6 +7512,33 @@ pub mod ledger_service_client {
                 .insert(GrpcMethod::new("cairn.v1.LedgerService", "ListEntries"));
             self.inner.unary(req, path, codec).await
         }
+        /// Returns the accepted entries that an author has signed or approved in a period, newest first and without bodies.
+        /// The responses together prove that no entry is missing. Requires edition 11.
+        /// HTTP: GET /api/v1/authors/{author}/entries
+        pub async fn list_author_entries(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListAuthorEntriesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListAuthorEntriesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/cairn.v1.LedgerService/ListAuthorEntries",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("cairn.v1.LedgerService", "ListAuthorEntries"));
+            self.inner.unary(req, path, codec).await
+        }
         /// Returns the Merkle path from an entry's leaf to the root of the log. The caller needs the entry to verify the path.
         /// For a self-contained proof, call GetReceipt.
         /// HTTP: GET /api/v1/entries/{entry_id|leaf_index}/inclusion
@@ -7692,6 +7909,16 @@ pub mod ledger_service_server {
             request: tonic::Request<super::ListEntriesRequest>,
         ) -> std::result::Result<
             tonic::Response<super::ListEntriesResponse>,
+            tonic::Status,
+        >;
+        /// Returns the accepted entries that an author has signed or approved in a period, newest first and without bodies.
+        /// The responses together prove that no entry is missing. Requires edition 11.
+        /// HTTP: GET /api/v1/authors/{author}/entries
+        async fn list_author_entries(
+            &self,
+            request: tonic::Request<super::ListAuthorEntriesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListAuthorEntriesResponse>,
             tonic::Status,
         >;
         /// Returns the Merkle path from an entry's leaf to the root of the log. The caller needs the entry to verify the path.
@@ -8405,6 +8632,52 @@ pub mod ledger_service_server {
                     };
                     Box::pin(fut)
                 }
+                "/cairn.v1.LedgerService/ListAuthorEntries" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListAuthorEntriesSvc<T: LedgerService>(pub Arc<T>);
+                    impl<
+                        T: LedgerService,
+                    > tonic::server::UnaryService<super::ListAuthorEntriesRequest>
+                    for ListAuthorEntriesSvc<T> {
+                        type Response = super::ListAuthorEntriesResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListAuthorEntriesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as LedgerService>::list_author_entries(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListAuthorEntriesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
                 "/cairn.v1.LedgerService/GetInclusionProof" => {
                     #[allow(non_camel_case_types)]
                     struct GetInclusionProofSvc<T: LedgerService>(pub Arc<T>);
@@ -8884,6 +9157,29 @@ pub struct ListNamesResponse {
     #[prost(bytes = "bytes", tag = "4")]
     pub signature: ::prost::bytes::Bytes,
 }
+/// The request of ListPublicNames.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListPublicNamesRequest {
+    /// 32 bytes: the author's id.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub author: ::prost::bytes::Bytes,
+    /// What the names start with.
+    #[prost(string, tag = "2")]
+    pub prefix: ::prost::alloc::string::String,
+    /// The last name of the previous response. Leave it empty for the first page.
+    #[prost(string, tag = "3")]
+    pub after: ::prost::alloc::string::String,
+    /// The minimum size of the log that the response covers. 0 selects the size at the newest certified checkpoint.
+    #[prost(uint64, tag = "4")]
+    pub tree_size: u64,
+}
+/// The response of ListPublicNames.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListPublicNamesResponse {
+    /// The names. If there are 1,000, more may follow.
+    #[prost(string, repeated, tag = "1")]
+    pub names: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
 /// The request of BatchGetEntries.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct BatchGetEntriesRequest {
@@ -9023,9 +9319,9 @@ pub mod index_service_client {
                 .insert(GrpcMethod::new("cairn.v1.IndexService", "ListLeaves"));
             self.inner.unary(req, path, codec).await
         }
-        /// Returns the hashes of the names that an author has created. There is no proof that the list is complete, so merge
-        /// the responses of several institutions. Call BatchGetValues for the values and proofs. Fails with INDEX_NOT_READY
-        /// while the node is building the index.
+        /// Returns the hashes of the names that an author has created. Call BatchGetValues for the values and proofs. The
+        /// name_number in each proof shows whether a name is missing. Names from before edition 11 have no number, so merge
+        /// the responses of several institutions for those. Fails with INDEX_NOT_READY while the node is building the index.
         /// HTTP: POST /api/v1/names
         pub async fn list_names(
             &mut self,
@@ -9049,6 +9345,34 @@ pub mod index_service_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("cairn.v1.IndexService", "ListNames"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns an author's names that start with a prefix and have had a public value, in byte order. There is no proof
+        /// that the list is complete. Call BatchGetValues for the values and proofs. Fails with INDEX_NOT_READY while the node
+        /// is indexing the author's names.
+        /// HTTP: POST /api/v1/names/public
+        pub async fn list_public_names(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListPublicNamesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListPublicNamesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/cairn.v1.IndexService/ListPublicNames",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("cairn.v1.IndexService", "ListPublicNames"));
             self.inner.unary(req, path, codec).await
         }
         /// Returns the entries at the specified leaf indexes. Call BatchGetInclusionProofs for the proofs.
@@ -9105,15 +9429,26 @@ pub mod index_service_server {
             tonic::Response<super::ListLeavesResponse>,
             tonic::Status,
         >;
-        /// Returns the hashes of the names that an author has created. There is no proof that the list is complete, so merge
-        /// the responses of several institutions. Call BatchGetValues for the values and proofs. Fails with INDEX_NOT_READY
-        /// while the node is building the index.
+        /// Returns the hashes of the names that an author has created. Call BatchGetValues for the values and proofs. The
+        /// name_number in each proof shows whether a name is missing. Names from before edition 11 have no number, so merge
+        /// the responses of several institutions for those. Fails with INDEX_NOT_READY while the node is building the index.
         /// HTTP: POST /api/v1/names
         async fn list_names(
             &self,
             request: tonic::Request<super::ListNamesRequest>,
         ) -> std::result::Result<
             tonic::Response<super::ListNamesResponse>,
+            tonic::Status,
+        >;
+        /// Returns an author's names that start with a prefix and have had a public value, in byte order. There is no proof
+        /// that the list is complete. Call BatchGetValues for the values and proofs. Fails with INDEX_NOT_READY while the node
+        /// is indexing the author's names.
+        /// HTTP: POST /api/v1/names/public
+        async fn list_public_names(
+            &self,
+            request: tonic::Request<super::ListPublicNamesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListPublicNamesResponse>,
             tonic::Status,
         >;
         /// Returns the entries at the specified leaf indexes. Call BatchGetInclusionProofs for the proofs.
@@ -9278,6 +9613,52 @@ pub mod index_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListNamesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/cairn.v1.IndexService/ListPublicNames" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListPublicNamesSvc<T: IndexService>(pub Arc<T>);
+                    impl<
+                        T: IndexService,
+                    > tonic::server::UnaryService<super::ListPublicNamesRequest>
+                    for ListPublicNamesSvc<T> {
+                        type Response = super::ListPublicNamesResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListPublicNamesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as IndexService>::list_public_names(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListPublicNamesSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -9512,6 +9893,35 @@ pub struct ListVersionsResponse {
     /// The from_version for the next request, or 0 if there are no more versions.
     #[prost(uint64, tag = "3")]
     pub next_from_version: u64,
+}
+/// The request of GetPastValue. Set either at_ms or version.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetPastValueRequest {
+    /// 32 bytes: the author's id.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub author: ::prost::bytes::Bytes,
+    /// The name, which is the key in the author's register.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// The time, in milliseconds since 1970.
+    #[prost(uint64, tag = "3")]
+    pub at_ms: u64,
+    /// The number of the version. If the name has no such version, the response proves the latest version.
+    #[prost(uint64, tag = "4")]
+    pub version: u64,
+    /// The minimum size of the certified log, as in GetValueRequest.
+    #[prost(uint64, tag = "5")]
+    pub min_tree_size: u64,
+    /// Requests a local read, as in GetValueRequest.
+    #[prost(bool, tag = "6")]
+    pub local: bool,
+}
+/// The response of GetPastValue.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct GetPastValueResponse {
+    /// The proof of the requested version, and of the version that replaced it.
+    #[prost(message, optional, tag = "1")]
+    pub proof: ::core::option::Option<PastProof>,
 }
 /// The request of BatchGetVersions.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -9753,6 +10163,33 @@ pub mod kv_service_client {
                 .insert(GrpcMethod::new("cairn.v1.KvService", "ListVersions"));
             self.inner.unary(req, path, codec).await
         }
+        /// Returns the version that a name had at a past time, or a version by its number. The proof has certified times for
+        /// each change. If the time falls between the two bounds of a change, the proof has the versions on both sides.
+        /// HTTP: GET /api/v1/kv/{author}/past
+        pub async fn get_past_value(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetPastValueRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetPastValueResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/cairn.v1.KvService/GetPastValue",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("cairn.v1.KvService", "GetPastValue"));
+            self.inner.unary(req, path, codec).await
+        }
         /// Returns proofs of the latest KvState of many names, all against one checkpoint. The response does not contain the
         /// values. With an empty list, the method returns only the checkpoint, which covers every write that was certified
         /// before the call unless the read is local.
@@ -9867,6 +10304,16 @@ pub mod kv_service_server {
             request: tonic::Request<super::ListVersionsRequest>,
         ) -> std::result::Result<
             tonic::Response<super::ListVersionsResponse>,
+            tonic::Status,
+        >;
+        /// Returns the version that a name had at a past time, or a version by its number. The proof has certified times for
+        /// each change. If the time falls between the two bounds of a change, the proof has the versions on both sides.
+        /// HTTP: GET /api/v1/kv/{author}/past
+        async fn get_past_value(
+            &self,
+            request: tonic::Request<super::GetPastValueRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetPastValueResponse>,
             tonic::Status,
         >;
         /// Returns proofs of the latest KvState of many names, all against one checkpoint. The response does not contain the
@@ -10057,6 +10504,51 @@ pub mod kv_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListVersionsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/cairn.v1.KvService/GetPastValue" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetPastValueSvc<T: KvService>(pub Arc<T>);
+                    impl<
+                        T: KvService,
+                    > tonic::server::UnaryService<super::GetPastValueRequest>
+                    for GetPastValueSvc<T> {
+                        type Response = super::GetPastValueResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetPastValueRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as KvService>::get_past_value(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetPastValueSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -11385,6 +11877,26 @@ pub struct GetApplicantProofResponse {
     #[prost(message, optional, tag = "1")]
     pub proof: ::core::option::Option<ApplicantProof>,
 }
+/// The request of GetLotteryRecord.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetLotteryRecordRequest {
+    /// 32 bytes: the lottery's id.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub lottery_id: ::prost::bytes::Bytes,
+    /// The next_leaf of the previous response, or 0 for the first part.
+    #[prost(uint64, tag = "2")]
+    pub start_leaf: u64,
+}
+/// The response of GetLotteryRecord.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct GetLotteryRecordResponse {
+    /// A part of the record. Each part has further pages and authors. Only the last part has the other fields.
+    #[prost(message, optional, tag = "1")]
+    pub record: ::core::option::Option<LotteryFile>,
+    /// The start_leaf for the next request, or 0 if this is the last part.
+    #[prost(uint64, tag = "2")]
+    pub next_leaf: u64,
+}
 /// The request of ListResults.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListResultsRequest {
@@ -11589,6 +12101,32 @@ pub mod lottery_service_client {
                 .insert(GrpcMethod::new("cairn.v1.LotteryService", "GetApplicantProof"));
             self.inner.unary(req, path, codec).await
         }
+        /// Returns the public record of a lottery, one part at a time. From all parts, anybody can repeat the draw offline.
+        /// HTTP: GET /api/v1/lotteries/{lottery_id}/record
+        pub async fn get_lottery_record(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetLotteryRecordRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetLotteryRecordResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/cairn.v1.LotteryService/GetLotteryRecord",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("cairn.v1.LotteryService", "GetLotteryRecord"));
+            self.inner.unary(req, path, codec).await
+        }
         /// Returns the ranking of one tier, starting at the first rank, one page at a time.
         /// HTTP: GET /api/v1/lotteries/{lottery_id}/results
         pub async fn list_results(
@@ -11657,6 +12195,15 @@ pub mod lottery_service_server {
             request: tonic::Request<super::GetApplicantProofRequest>,
         ) -> std::result::Result<
             tonic::Response<super::GetApplicantProofResponse>,
+            tonic::Status,
+        >;
+        /// Returns the public record of a lottery, one part at a time. From all parts, anybody can repeat the draw offline.
+        /// HTTP: GET /api/v1/lotteries/{lottery_id}/record
+        async fn get_lottery_record(
+            &self,
+            request: tonic::Request<super::GetLotteryRecordRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetLotteryRecordResponse>,
             tonic::Status,
         >;
         /// Returns the ranking of one tier, starting at the first rank, one page at a time.
@@ -11867,6 +12414,52 @@ pub mod lottery_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetApplicantProofSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/cairn.v1.LotteryService/GetLotteryRecord" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetLotteryRecordSvc<T: LotteryService>(pub Arc<T>);
+                    impl<
+                        T: LotteryService,
+                    > tonic::server::UnaryService<super::GetLotteryRecordRequest>
+                    for GetLotteryRecordSvc<T> {
+                        type Response = super::GetLotteryRecordResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetLotteryRecordRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as LotteryService>::get_lottery_record(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetLotteryRecordSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

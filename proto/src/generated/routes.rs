@@ -1,8 +1,11 @@
 /// All methods that are served over HTTP.
-pub static ROUTES: [Route; 32] = [
+pub static ROUTES: [Route; 39] = [
     Route { verb: "GET", path: "/api/v1/codes/{code}", method: "/cairn.v1.CodeStatusService/GetStatus", request: &schema::GET_STATUS_REQUEST, answer: &schema::GET_STATUS_RESPONSE },
     Route { verb: "POST", path: "/api/v1/codes", method: "/cairn.v1.CodeStatusService/BatchGetStatus", request: &schema::BATCH_GET_STATUS_REQUEST, answer: &schema::BATCH_GET_STATUS_RESPONSE },
     Route { verb: "GET", path: "/api/v1/authorities/{authority}/orders", method: "/cairn.v1.CodeStatusService/ListOrders", request: &schema::LIST_ORDERS_REQUEST, answer: &schema::LIST_ORDERS_RESPONSE },
+    Route { verb: "POST", path: "/api/v1/inbox", method: "/cairn.v1.InboxService/SendMessage", request: &schema::SEND_MESSAGE_REQUEST, answer: &schema::SEND_MESSAGE_RESPONSE },
+    Route { verb: "POST", path: "/api/v1/inbox/ids", method: "/cairn.v1.InboxService/ListMessages", request: &schema::LIST_MESSAGES_REQUEST, answer: &schema::LIST_MESSAGES_RESPONSE },
+    Route { verb: "POST", path: "/api/v1/inbox/message", method: "/cairn.v1.InboxService/GetMessage", request: &schema::GET_MESSAGE_REQUEST, answer: &schema::GET_MESSAGE_RESPONSE },
     Route { verb: "POST", path: "/api/v1/entries", method: "/cairn.v1.LedgerService/SubmitEntry", request: &schema::SUBMIT_ENTRY_REQUEST, answer: &schema::SUBMIT_ENTRY_RESPONSE },
     Route { verb: "POST", path: "/api/v1/entries/check", method: "/cairn.v1.LedgerService/CheckEntry", request: &schema::CHECK_ENTRY_REQUEST, answer: &schema::CHECK_ENTRY_RESPONSE },
     Route { verb: "GET", path: "/api/v1/entries/{entry_id}/status", method: "/cairn.v1.LedgerService/GetEntryStatus", request: &schema::GET_ENTRY_STATUS_REQUEST, answer: &schema::GET_ENTRY_STATUS_RESPONSE },
@@ -13,6 +16,7 @@ pub static ROUTES: [Route; 32] = [
     Route { verb: "GET", path: "/api/v1/equivocations", method: "/cairn.v1.LedgerService/ListEquivocations", request: &schema::LIST_EQUIVOCATIONS_REQUEST, answer: &schema::LIST_EQUIVOCATIONS_RESPONSE },
     Route { verb: "GET", path: "/api/v1/entries/{entry_id|leaf_index}", method: "/cairn.v1.LedgerService/GetEntry", request: &schema::GET_ENTRY_REQUEST, answer: &schema::GET_ENTRY_RESPONSE },
     Route { verb: "GET", path: "/api/v1/entries", method: "/cairn.v1.LedgerService/ListEntries", request: &schema::LIST_ENTRIES_REQUEST, answer: &schema::LIST_ENTRIES_RESPONSE },
+    Route { verb: "GET", path: "/api/v1/authors/{author}/entries", method: "/cairn.v1.LedgerService/ListAuthorEntries", request: &schema::LIST_AUTHOR_ENTRIES_REQUEST, answer: &schema::LIST_AUTHOR_ENTRIES_RESPONSE },
     Route { verb: "GET", path: "/api/v1/entries/{entry_id|leaf_index}/inclusion", method: "/cairn.v1.LedgerService/GetInclusionProof", request: &schema::GET_INCLUSION_PROOF_REQUEST, answer: &schema::GET_INCLUSION_PROOF_RESPONSE },
     Route { verb: "POST", path: "/api/v1/inclusions", method: "/cairn.v1.LedgerService/BatchGetInclusionProofs", request: &schema::BATCH_GET_INCLUSION_PROOFS_REQUEST, answer: &schema::BATCH_GET_INCLUSION_PROOFS_RESPONSE },
     Route { verb: "GET", path: "/api/v1/consistency", method: "/cairn.v1.LedgerService/GetConsistencyProof", request: &schema::GET_CONSISTENCY_PROOF_REQUEST, answer: &schema::GET_CONSISTENCY_PROOF_RESPONSE },
@@ -22,14 +26,17 @@ pub static ROUTES: [Route; 32] = [
     Route { verb: "GET", path: "/api/v1/map/{namespace}/{key}", method: "/cairn.v1.LedgerService/GetMapProof", request: &schema::GET_MAP_PROOF_REQUEST, answer: &schema::GET_MAP_PROOF_RESPONSE },
     Route { verb: "POST", path: "/api/v1/leaves", method: "/cairn.v1.IndexService/ListLeaves", request: &schema::LIST_LEAVES_REQUEST, answer: &schema::LIST_LEAVES_RESPONSE },
     Route { verb: "POST", path: "/api/v1/names", method: "/cairn.v1.IndexService/ListNames", request: &schema::LIST_NAMES_REQUEST, answer: &schema::LIST_NAMES_RESPONSE },
+    Route { verb: "POST", path: "/api/v1/names/public", method: "/cairn.v1.IndexService/ListPublicNames", request: &schema::LIST_PUBLIC_NAMES_REQUEST, answer: &schema::LIST_PUBLIC_NAMES_RESPONSE },
     Route { verb: "POST", path: "/api/v1/leaves/entries", method: "/cairn.v1.IndexService/BatchGetEntries", request: &schema::BATCH_GET_ENTRIES_REQUEST, answer: &schema::BATCH_GET_ENTRIES_RESPONSE },
     Route { verb: "GET", path: "/api/v1/kv/{author}", method: "/cairn.v1.KvService/GetValue", request: &schema::GET_VALUE_REQUEST, answer: &schema::GET_VALUE_RESPONSE },
     Route { verb: "GET", path: "/api/v1/kv/{author}/versions", method: "/cairn.v1.KvService/ListVersions", request: &schema::LIST_VERSIONS_REQUEST, answer: &schema::LIST_VERSIONS_RESPONSE },
+    Route { verb: "GET", path: "/api/v1/kv/{author}/past", method: "/cairn.v1.KvService/GetPastValue", request: &schema::GET_PAST_VALUE_REQUEST, answer: &schema::GET_PAST_VALUE_RESPONSE },
     Route { verb: "POST", path: "/api/v1/kv", method: "/cairn.v1.KvService/BatchGetVersions", request: &schema::BATCH_GET_VERSIONS_REQUEST, answer: &schema::BATCH_GET_VERSIONS_RESPONSE },
     Route { verb: "POST", path: "/api/v1/values", method: "/cairn.v1.KvService/BatchGetValues", request: &schema::BATCH_GET_VALUES_REQUEST, answer: &schema::BATCH_GET_VALUES_RESPONSE },
     Route { verb: "POST", path: "/api/v1/values/own", method: "/cairn.v1.KvService/BatchGetOwnBodies", request: &schema::BATCH_GET_OWN_BODIES_REQUEST, answer: &schema::BATCH_GET_OWN_BODIES_RESPONSE },
     Route { verb: "GET", path: "/api/v1/lotteries/{lottery_id}", method: "/cairn.v1.LotteryService/GetLottery", request: &schema::GET_LOTTERY_REQUEST, answer: &schema::GET_LOTTERY_RESPONSE },
     Route { verb: "GET", path: "/api/v1/lotteries", method: "/cairn.v1.LotteryService/ListLotteries", request: &schema::LIST_LOTTERIES_REQUEST, answer: &schema::LIST_LOTTERIES_RESPONSE },
     Route { verb: "GET", path: "/api/v1/lotteries/{lottery_id}/applicants/{serial}", method: "/cairn.v1.LotteryService/GetApplicantProof", request: &schema::GET_APPLICANT_PROOF_REQUEST, answer: &schema::GET_APPLICANT_PROOF_RESPONSE },
+    Route { verb: "GET", path: "/api/v1/lotteries/{lottery_id}/record", method: "/cairn.v1.LotteryService/GetLotteryRecord", request: &schema::GET_LOTTERY_RECORD_REQUEST, answer: &schema::GET_LOTTERY_RECORD_RESPONSE },
     Route { verb: "GET", path: "/api/v1/lotteries/{lottery_id}/results", method: "/cairn.v1.LotteryService/ListResults", request: &schema::LIST_RESULTS_REQUEST, answer: &schema::LIST_RESULTS_RESPONSE },
 ];

@@ -485,6 +485,7 @@ pub(crate) static NAMED_VALUE: Schema = Schema { name: "NamedValue", doc: doc!("
     Field { tag: 4, name: "value", doc: doc!("The value, of 1 to 65,536 bytes. Since edition 8."), label: label!("Value", "内容", "这个名称的最新内容。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
     Field { tag: 5, name: "salt", doc: doc!("32 bytes that nobody else can guess. Present if and only if the body is restricted. Since edition 8."), label: label!("Salt", "随机数", "使别人无法猜出不公开的内容。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
     Field { tag: 6, name: "padding", doc: doc!("Zeros, so that the length of a restricted body does not reveal which value it contains. Since edition 8."), label: label!("Padding", "填充", "使别人无法从长度看出不公开的内容。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 8, choice: false, holds: None },
+    Field { tag: 7, name: "reason", doc: doc!("Why the name is deleted, in at most 1,000 bytes. Only a deletion in a transaction can have a reason, and a deletion has no value. Since edition 11."), label: label!("Reason for the deletion", "撤销理由", "只有撤销一个名称时才可以填写。"), kind: Kind::String, repeated: false, ascending: false, since: 11, choice: false, holds: None },
 ] };
 impl Described for crate::v1::NamedValue { fn schema() -> &'static Schema { &NAMED_VALUE } }
 pub(crate) static KV_STATE: Schema = Schema { name: "KvState", doc: doc!("The map's value under (\"kv\", name hash) for the latest version, and under (\"kv\", name hash ‖ version) for an earlier version."), label: NO_LABEL, fields: &[
@@ -498,18 +499,27 @@ pub(crate) static KV_STATE: Schema = Schema { name: "KvState", doc: doc!("The ma
     Field { tag: 8, name: "count", doc: doc!("The number of writes in the transaction. 0 if the entry is a NAMED_VALUE. Since edition 10."), label: NO_LABEL, kind: Kind::Uint32, repeated: false, ascending: false, since: 10, choice: false, holds: None },
     Field { tag: 9, name: "restricted", doc: doc!("Whether the value is restricted. Set only for a write in a transaction. Since edition 10."), label: NO_LABEL, kind: Kind::Bool, repeated: false, ascending: false, since: 10, choice: false, holds: None },
     Field { tag: 10, name: "approved_by", doc: doc!("32 bytes, or absent: the key with which the author's approver co-signed the entry. Since edition 10."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 10, choice: false, holds: None },
+    Field { tag: 11, name: "deleted", doc: doc!("Whether this version deletes the name. Since edition 11."), label: NO_LABEL, kind: Kind::Bool, repeated: false, ascending: false, since: 11, choice: false, holds: None },
+    Field { tag: 12, name: "name_number", doc: doc!("The position of the name among those that the author has created from edition 11 on, from 1. Absent if the name is older. Since edition 11."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 11, choice: false, holds: None },
 ] };
 impl Described for crate::v1::KvState { fn schema() -> &'static Schema { &KV_STATE } }
 pub(crate) static TRANSACTION: Schema = Schema { name: "Transaction", doc: doc!("Writes several names of one author atomically. This body is public. The values are stored separately, in SignedEntry.values, so that each value can be proven, withheld and erased individually."), label: label!("Register transaction", "登记事务", "在本单位的登记簿中，同时写入一个或多个名称的最新内容。要么全部生效，要么都不生效。"), fields: &[
     Field { tag: 1, name: "root", doc: doc!("32 bytes: the root of the Merkle tree of the writes. Since edition 10."), label: label!("Hash of all writes", "全部写入项的指纹", "由全部写入项算出，是公开的。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 10, choice: false, holds: None },
     Field { tag: 2, name: "writes", doc: doc!("1 to 1,000 writes, sorted by name hash. Since edition 10."), label: label!("Writes", "写入项", "每个名称一项，一次最多 1,000 项。"), kind: Kind::Message(&WRITE), repeated: true, ascending: false, since: 10, choice: false, holds: None },
+    Field { tag: 3, name: "conditions", doc: doc!("The versions that other names must have, sorted by name hash. A transaction has at most 1,000 writes and conditions in all. Since edition 11."), label: label!("Conditions", "前提条件", "其他名称必须仍是这些版本，否则整个事务都不生效。"), kind: Kind::Message(&CONDITION), repeated: true, ascending: false, since: 11, choice: false, holds: None },
 ] };
 impl Described for crate::v1::Transaction { fn schema() -> &'static Schema { &TRANSACTION } }
+pub(crate) static CONDITION: Schema = Schema { name: "Condition", doc: doc!("Requires the version of a name that the transaction does not write."), label: label!("Condition", "前提条件", "登记事务要求另一个名称仍是某个版本。"), fields: &[
+    Field { tag: 1, name: "name_hash", doc: doc!("32 bytes: as in NamedValue. Since edition 11."), label: label!("Hash of author and name", "单位和名称的指纹", "由单位编号和名称算出，是公开的。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 11, choice: false, holds: None },
+    Field { tag: 2, name: "version", doc: doc!("The name's latest version, or 0 if the name must never have been written. Since edition 11."), label: label!("Version", "版本", "这个名称的最新版本。0 表示从未登记过。"), kind: Kind::Uint64, repeated: false, ascending: false, since: 11, choice: false, holds: None },
+] };
+impl Described for crate::v1::Condition { fn schema() -> &'static Schema { &CONDITION } }
 pub(crate) static WRITE: Schema = Schema { name: "Write", doc: doc!("One write of a transaction."), label: label!("Write", "写入项", "登记事务中对一个名称的写入。"), fields: &[
     Field { tag: 1, name: "name_hash", doc: doc!("32 bytes: as in NamedValue. Since edition 10."), label: label!("Hash of author and name", "单位和名称的指纹", "由单位编号和名称算出，是公开的。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 10, choice: false, holds: None },
     Field { tag: 2, name: "version", doc: doc!("1 for a new name. Otherwise, the name's latest version + 1. Since edition 10."), label: label!("Version", "版本", "新名称是 1，以后每次加 1。"), kind: Kind::Uint64, repeated: false, ascending: false, since: 10, choice: false, holds: None },
     Field { tag: 3, name: "commitment", doc: doc!("32 bytes: plain BLAKE3 of the NamedValue. Since edition 10."), label: label!("Hash of the value", "内容的指纹", "由名称、版本和内容算出，是公开的。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 10, choice: false, holds: None },
     Field { tag: 4, name: "restricted", doc: doc!("Whether the value is restricted, and can be erased. Since edition 10."), label: label!("Restricted", "不公开", "不公开的内容以后可以清除，公开的内容永远不能清除。"), kind: Kind::Bool, repeated: false, ascending: false, since: 10, choice: false, holds: None },
+    Field { tag: 5, name: "deleted", doc: doc!("Whether the write deletes the name. Since edition 11."), label: label!("Deletion", "撤销", "撤销这个名称。以前的版本仍然保留。"), kind: Kind::Bool, repeated: false, ascending: false, since: 11, choice: false, holds: None },
 ] };
 impl Described for crate::v1::Write { fn schema() -> &'static Schema { &WRITE } }
 pub(crate) static MEMBER: Schema = Schema { name: "Member", doc: doc!("An institution that runs one node and cosigns headers."), label: label!("Member", "成员机构", "运行一个节点，并参与认证账本的机构。"), fields: &[
@@ -665,6 +675,20 @@ pub(crate) static AUTHOR_HOUR: Schema = Schema { name: "AuthorHour", doc: doc!("
     Field { tag: 3, name: "rejected", doc: doc!("The part of `recorded` that rejected entries make up."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::AuthorHour { fn schema() -> &'static Schema { &AUTHOR_HOUR } }
+pub(crate) static AUTHOR_LOG_PAGE: Schema = Schema { name: "AuthorLogPage", doc: doc!("One page of an author's log, which lists the accepted entries that the author has signed or approved from edition 11 on. The map has the last page under (\"author log\", id), and each earlier page under (\"author log\", id ‖ page number)."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "count", doc: doc!("The number of entries on this page and on all earlier pages. Every page but the last has 64. Since edition 11."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 11, choice: false, holds: None },
+    Field { tag: 2, name: "leaf_indexes", doc: doc!("The leaves of this page's entries, in log order. Since edition 11."), label: NO_LABEL, kind: Kind::Uint64, repeated: true, ascending: false, since: 11, choice: false, holds: None },
+    Field { tag: 3, name: "kinds", doc: doc!("The kind of each entry. Since edition 11."), label: NO_LABEL, kind: Kind::Enum(&ENTRY_KIND), repeated: true, ascending: false, since: 11, choice: false, holds: None },
+    Field { tag: 4, name: "entries_hash", doc: doc!("32 bytes: the running hash of this page's entries. Since edition 11."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 11, choice: false, holds: None },
+    Field { tag: 5, name: "previous", doc: doc!("32 bytes: the hash of the previous page. Absent on the first page. Since edition 11."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 11, choice: false, holds: None },
+    Field { tag: 6, name: "names", doc: doc!("The number of names that the author has created from edition 11 on, including deleted names. Only the last page has the current number. Since edition 11."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 11, choice: false, holds: None },
+] };
+impl Described for crate::v1::AuthorLogPage { fn schema() -> &'static Schema { &AUTHOR_LOG_PAGE } }
+pub(crate) static AUTHOR_LOG_START: Schema = Schema { name: "AuthorLogStart", doc: doc!("The map's value under (\"author log\", no key): where the authors' logs begin. A ledger that was founded in edition 11 or later has no such value, because its logs begin with the genesis."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "leaf_index", doc: doc!("The size of the ledger's log before the first block of edition 11. Since edition 11."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 11, choice: false, holds: None },
+    Field { tag: 2, name: "timestamp_ms", doc: doc!("The timestamp of that block. Since edition 11."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 11, choice: false, holds: None },
+] };
+impl Described for crate::v1::AuthorLogStart { fn schema() -> &'static Schema { &AUTHOR_LOG_START } }
 pub(crate) static HEADER: Schema = Schema { name: "Header", doc: doc!("The header of a block. Members cosign the hash of the header."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "chain_id", doc: doc!("32 bytes: hash of the genesis."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "epoch", doc: doc!("Epoch of the members who cosign this block."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
@@ -885,15 +909,53 @@ pub(crate) static KV_VERSION: Schema = Schema { name: "KvVersion", doc: doc!("On
     Field { tag: 5, name: "value", doc: doc!("Canonical bytes of a NamedValue. Set only for a write in a transaction. Empty if the value is withheld or erased."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: Some(&NAMED_VALUE) },
 ] };
 impl Described for crate::v1::KvVersion { fn schema() -> &'static Schema { &KV_VERSION } }
+pub(crate) static PAST_PROOF: Schema = Schema { name: "PastProof", doc: doc!("Proves offline which versions a name had in the past, and when each change took effect."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "versions", doc: doc!("Consecutive versions on one page, newest first. If the newest of them is not the latest version of the name, `latest` proves the state of that version under its key as an earlier version."), label: NO_LABEL, kind: Kind::Message(&KV_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "bounds", doc: doc!("One for each version, in the same order."), label: NO_LABEL, kind: Kind::Message(&CHANGE_BOUNDS), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::PastProof { fn schema() -> &'static Schema { &PAST_PROOF } }
+pub(crate) static CHANGE_BOUNDS: Schema = Schema { name: "ChangeBounds", doc: doc!("Two certified checkpoints between which a version took effect. The changes of members on the version's page also lead to these checkpoints."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "before", doc: doc!("A checkpoint whose log does not have the version's entry yet, with the latest cosignatures that the node has stored."), label: NO_LABEL, kind: Kind::Message(&CHECKPOINT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "after", doc: doc!("The first certified checkpoint that covers the version's entry, with the earliest cosignatures."), label: NO_LABEL, kind: Kind::Message(&CHECKPOINT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::ChangeBounds { fn schema() -> &'static Schema { &CHANGE_BOUNDS } }
+pub(crate) static AUTHOR_ENTRIES_PROOF: Schema = Schema { name: "AuthorEntriesProof", doc: doc!("Proves offline that a list has all accepted entries that an author has signed or approved in a period. It covers only the time from edition 11 on."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "author", doc: doc!("32 bytes: the author's id."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "from_ms", doc: doc!("The start of the period in ledger time, in milliseconds since 1970. Absent: the start of the author's log."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "to_ms", doc: doc!("The end of the period (exclusive). Absent: the checkpoint."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "author_proof", doc: doc!("The proof of the Author in the map."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 5, name: "start", doc: doc!("The proof of the AuthorLogStart in the map, or a proof of absence."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 6, name: "newest", doc: doc!("The proof of the newest of the pages in the map, or the proof that the author has no log."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 7, name: "pages", doc: doc!("Consecutive pages, newest first."), label: NO_LABEL, kind: Kind::Message(&AUTHOR_ENTRIES_PAGE), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 8, name: "checkpoint", doc: doc!("The certified checkpoint of the three proofs."), label: NO_LABEL, kind: Kind::Message(&CHECKPOINT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 9, name: "epoch_changes", doc: doc!("The changes of members that lead to the checkpoint's epoch, as in Receipt."), label: NO_LABEL, kind: Kind::Message(&EPOCH_CHANGE), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::AuthorEntriesProof { fn schema() -> &'static Schema { &AUTHOR_ENTRIES_PROOF } }
+pub(crate) static AUTHOR_ENTRIES_PAGE: Schema = Schema { name: "AuthorEntriesPage", doc: doc!("A page of an author's log, with the entries."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "page", doc: doc!("The page in the map."), label: NO_LABEL, kind: Kind::Message(&AUTHOR_LOG_PAGE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "entries", doc: doc!("One for each leaf of the page, in the same order."), label: NO_LABEL, kind: Kind::Message(&AUTHOR_ENTRY), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::AuthorEntriesPage { fn schema() -> &'static Schema { &AUTHOR_ENTRIES_PAGE } }
+pub(crate) static AUTHOR_ENTRY: Schema = Schema { name: "AuthorEntry", doc: doc!("An entry in an author's log, without the body."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "envelope", doc: doc!("Canonical bytes of the Envelope."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: Some(&ENVELOPE) },
+    Field { tag: 2, name: "signatures", doc: doc!("The entry's signatures, as in SignedEntry."), label: NO_LABEL, kind: Kind::Message(&SIGNATURE), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "parent_hash", doc: doc!("32 bytes: LogLeaf.parent_hash of the entry."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "timestamp_ms", doc: doc!("Timestamp of the entry's block."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 5, name: "is_approval", doc: doc!("Whether the author has only approved the entry."), label: NO_LABEL, kind: Kind::Bool, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::AuthorEntry { fn schema() -> &'static Schema { &AUTHOR_ENTRY } }
 pub(crate) static PROOF_FILE: Schema = Schema { name: "ProofFile", doc: doc!("A proof together with the genesis, so that a verifier needs only the chain id. `cairn proof get` writes this message as text (RFC 7468) with the label CAIRN PROOF."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "genesis", doc: doc!("Canonical bytes of the Genesis."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: Some(&GENESIS) },
-    Field { tag: 2, name: "receipt", doc: doc!("A proof about an entry. Exactly one of the fields 2, 3, 4, 6 and 8 is present."), label: NO_LABEL, kind: Kind::Message(&RECEIPT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "receipt", doc: doc!("A proof about an entry. Exactly one of the fields 2, 3, 4, 6, 8, 9 and 10 is present."), label: NO_LABEL, kind: Kind::Message(&RECEIPT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "map_receipt", doc: doc!("A proof about the map."), label: NO_LABEL, kind: Kind::Message(&MAP_RECEIPT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 4, name: "applicant", doc: doc!("A proof about a lottery's row."), label: NO_LABEL, kind: Kind::Message(&APPLICANT_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 5, name: "body", doc: doc!("The entry's body. Optional, and allowed only with a receipt."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 6, name: "kv", doc: doc!("A proof about the versions of a name."), label: NO_LABEL, kind: Kind::Message(&KV_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 7, name: "earlier_states", doc: doc!("All previous states of a health code, newest first. Optional, and allowed only with the map_receipt of that code."), label: NO_LABEL, kind: Kind::Message(&REPLACED_STATE), repeated: true, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 8, name: "consistency", doc: doc!("A proof about two checkpoints."), label: NO_LABEL, kind: Kind::Message(&CONSISTENCY_RECEIPT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 9, name: "past", doc: doc!("A proof about the past of a name."), label: NO_LABEL, kind: Kind::Message(&PAST_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 10, name: "author_entries", doc: doc!("A proof about all entries of an author."), label: NO_LABEL, kind: Kind::Message(&AUTHOR_ENTRIES_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 11, name: "acts", doc: doc!("Consecutive acts of an authority. Optional, and allowed only with the map_receipt of that authority's log."), label: NO_LABEL, kind: Kind::Message(&ACT_RANGE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::ProofFile { fn schema() -> &'static Schema { &PROOF_FILE } }
 pub(crate) static EQUIVOCATION_FILE: Schema = Schema { name: "EquivocationFile", doc: doc!("Evidence of equivocation together with the genesis, so that a verifier needs only the chain id. `cairn audit evidence` writes this message as text (RFC 7468) with the label CAIRN EQUIVOCATIONS."), label: NO_LABEL, fields: &[
@@ -1212,6 +1274,19 @@ pub(crate) static LIST_ENTRIES_RESPONSE: Schema = Schema { name: "ListEntriesRes
     Field { tag: 3, name: "next_leaf", doc: doc!("The leaf index after the last entry on this page. To follow the log, pass this value as start_leaf once there are new entries."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::ListEntriesResponse { fn schema() -> &'static Schema { &LIST_ENTRIES_RESPONSE } }
+pub(crate) static LIST_AUTHOR_ENTRIES_REQUEST: Schema = Schema { name: "ListAuthorEntriesRequest", doc: doc!("The request of ListAuthorEntries."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "author", doc: doc!("32 bytes: the author's id."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "from_ms", doc: doc!("The start of the period in ledger time, in milliseconds since 1970. With 0, the list starts with the author's log."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "to_ms", doc: doc!("The end of the period (exclusive). With 0, the period extends to the newest checkpoint."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "before_page", doc: doc!("The next_before_page of the previous response, or 0 for the first request."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::ListAuthorEntriesRequest { fn schema() -> &'static Schema { &LIST_AUTHOR_ENTRIES_REQUEST } }
+pub(crate) static LIST_AUTHOR_ENTRIES_RESPONSE: Schema = Schema { name: "ListAuthorEntriesResponse", doc: doc!("The response of ListAuthorEntries."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "proof", doc: doc!("The proof, including the newest pages. Set only if before_page is 0."), label: NO_LABEL, kind: Kind::Message(&AUTHOR_ENTRIES_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "pages", doc: doc!("The next pages, if before_page is not 0. Append them to the pages of the proof."), label: NO_LABEL, kind: Kind::Message(&AUTHOR_ENTRIES_PAGE), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "next_before_page", doc: doc!("The before_page for the next request, or 0 if the proof is complete."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::ListAuthorEntriesResponse { fn schema() -> &'static Schema { &LIST_AUTHOR_ENTRIES_RESPONSE } }
 pub(crate) static GET_INCLUSION_PROOF_REQUEST: Schema = Schema { name: "GetInclusionProofRequest", doc: doc!("The request of GetInclusionProof."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "entry_id", doc: doc!("32 bytes: the entry id."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: true, holds: None },
     Field { tag: 2, name: "leaf_index", doc: doc!("Index of the entry's leaf in the log."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: true, holds: None },
@@ -1319,6 +1394,17 @@ pub(crate) static LIST_NAMES_RESPONSE: Schema = Schema { name: "ListNamesRespons
     Field { tag: 4, name: "signature", doc: doc!("64 bytes, Ed25519: the member's signature over the request, the root of the searched log, next_leaf and the name hashes."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::ListNamesResponse { fn schema() -> &'static Schema { &LIST_NAMES_RESPONSE } }
+pub(crate) static LIST_PUBLIC_NAMES_REQUEST: Schema = Schema { name: "ListPublicNamesRequest", doc: doc!("The request of ListPublicNames."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "author", doc: doc!("32 bytes: the author's id."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "prefix", doc: doc!("What the names start with."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "after", doc: doc!("The last name of the previous response. Leave it empty for the first page."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "tree_size", doc: doc!("The minimum size of the log that the response covers. 0 selects the size at the newest certified checkpoint."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::ListPublicNamesRequest { fn schema() -> &'static Schema { &LIST_PUBLIC_NAMES_REQUEST } }
+pub(crate) static LIST_PUBLIC_NAMES_RESPONSE: Schema = Schema { name: "ListPublicNamesResponse", doc: doc!("The response of ListPublicNames."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "names", doc: doc!("The names. If there are 1,000, more may follow."), label: NO_LABEL, kind: Kind::String, repeated: true, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::ListPublicNamesResponse { fn schema() -> &'static Schema { &LIST_PUBLIC_NAMES_RESPONSE } }
 pub(crate) static BATCH_GET_ENTRIES_REQUEST: Schema = Schema { name: "BatchGetEntriesRequest", doc: doc!("The request of BatchGetEntries."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "leaf_indexes", doc: doc!("The leaf indexes of the entries, at most 1,000."), label: NO_LABEL, kind: Kind::Uint64, repeated: true, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "without_bodies", doc: doc!("Whether to omit the bodies of the entries."), label: NO_LABEL, kind: Kind::Bool, repeated: false, ascending: false, since: 1, choice: false, holds: None },
@@ -1387,6 +1473,19 @@ pub(crate) static LIST_VERSIONS_RESPONSE: Schema = Schema { name: "ListVersionsR
     Field { tag: 3, name: "next_from_version", doc: doc!("The from_version for the next request, or 0 if there are no more versions."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::ListVersionsResponse { fn schema() -> &'static Schema { &LIST_VERSIONS_RESPONSE } }
+pub(crate) static GET_PAST_VALUE_REQUEST: Schema = Schema { name: "GetPastValueRequest", doc: doc!("The request of GetPastValue. Set either at_ms or version."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "author", doc: doc!("32 bytes: the author's id."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "name", doc: doc!("The name, which is the key in the author's register."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "at_ms", doc: doc!("The time, in milliseconds since 1970."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "version", doc: doc!("The number of the version. If the name has no such version, the response proves the latest version."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 5, name: "min_tree_size", doc: doc!("The minimum size of the certified log, as in GetValueRequest."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 6, name: "local", doc: doc!("Requests a local read, as in GetValueRequest."), label: NO_LABEL, kind: Kind::Bool, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::GetPastValueRequest { fn schema() -> &'static Schema { &GET_PAST_VALUE_REQUEST } }
+pub(crate) static GET_PAST_VALUE_RESPONSE: Schema = Schema { name: "GetPastValueResponse", doc: doc!("The response of GetPastValue."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "proof", doc: doc!("The proof of the requested version, and of the version that replaced it."), label: NO_LABEL, kind: Kind::Message(&PAST_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::GetPastValueResponse { fn schema() -> &'static Schema { &GET_PAST_VALUE_RESPONSE } }
 pub(crate) static BATCH_GET_VERSIONS_REQUEST: Schema = Schema { name: "BatchGetVersionsRequest", doc: doc!("The request of BatchGetVersions."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "name_hashes", doc: doc!("The hashes of the names, computed like name_hash in NamedValue. At most 1,000 hashes, of 32 bytes each."), label: NO_LABEL, kind: Kind::Bytes, repeated: true, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "min_tree_size", doc: doc!("The minimum size of the certified log, as in GetValueRequest."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
@@ -1828,6 +1927,16 @@ pub(crate) static GET_APPLICANT_PROOF_RESPONSE: Schema = Schema { name: "GetAppl
     Field { tag: 1, name: "proof", doc: doc!("The proof of the row's result."), label: NO_LABEL, kind: Kind::Message(&APPLICANT_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::GetApplicantProofResponse { fn schema() -> &'static Schema { &GET_APPLICANT_PROOF_RESPONSE } }
+pub(crate) static GET_LOTTERY_RECORD_REQUEST: Schema = Schema { name: "GetLotteryRecordRequest", doc: doc!("The request of GetLotteryRecord."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "lottery_id", doc: doc!("32 bytes: the lottery's id."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "start_leaf", doc: doc!("The next_leaf of the previous response, or 0 for the first part."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::GetLotteryRecordRequest { fn schema() -> &'static Schema { &GET_LOTTERY_RECORD_REQUEST } }
+pub(crate) static GET_LOTTERY_RECORD_RESPONSE: Schema = Schema { name: "GetLotteryRecordResponse", doc: doc!("The response of GetLotteryRecord."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "record", doc: doc!("A part of the record. Each part has further pages and authors. Only the last part has the other fields."), label: NO_LABEL, kind: Kind::Message(&LOTTERY_FILE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "next_leaf", doc: doc!("The start_leaf for the next request, or 0 if this is the last part."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::GetLotteryRecordResponse { fn schema() -> &'static Schema { &GET_LOTTERY_RECORD_RESPONSE } }
 pub(crate) static LIST_RESULTS_REQUEST: Schema = Schema { name: "ListResultsRequest", doc: doc!("The request of ListResults."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "lottery_id", doc: doc!("32 bytes: the lottery's id."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "tier", doc: doc!("Index of the tier."), label: NO_LABEL, kind: Kind::Uint32, repeated: false, ascending: false, since: 1, choice: false, holds: None },
@@ -1888,6 +1997,7 @@ static MARKS: &[(&str, &str, Mark)] = &[
     ("BodyErasure", "before_ms", Mark::Time),
     ("CheckIn", "observed_at_ms", Mark::Time),
     ("CodeIssue", "valid_until_ms", Mark::Time),
+    ("Condition", "name_hash", Mark::Checksum),
     ("LotteryOpen", "beacon_margin_ms", Mark::Duration),
     ("LotteryOpen", "contribution_window_ms", Mark::Duration),
     ("LotteryOpen", "notice_ms", Mark::Duration),

@@ -2,7 +2,7 @@
 
 use cairn_audit::values::ValuesNow;
 use cairn_client::age::is_old;
-use cairn_client::kv::{Content, VerifiedName, Version};
+use cairn_client::kv::{Content, DeletionReason, VerifiedName, Version};
 use cairn_client::system;
 use cairn_ledger::encoding::visible;
 use cairn_ledger::verify::facts::{AUTHOR_REVOKED, ValueStatus};
@@ -73,6 +73,18 @@ pub fn value(content: &Content) -> String {
         Content::Present(bytes) => present_value(bytes),
         Content::Withheld => "withheld: it is restricted".to_owned(),
         Content::Erased(leaf) => format!("erased, by leaf {leaf}"),
+        Content::Deleted(reason) => format!("deleted{}", reason_clause(reason)),
+    }
+}
+
+fn reason_clause(reason: &DeletionReason) -> String {
+    match reason {
+        DeletionReason::Given(reason) if reason.is_empty() => String::new(),
+        DeletionReason::Given(reason) => {
+            format!(", with the reason \"{}\"", visible::escape(reason))
+        }
+        DeletionReason::Withheld => "; any reason is restricted".to_owned(),
+        DeletionReason::Erased(leaf) => format!("; any reason was erased by leaf {leaf}"),
     }
 }
 
@@ -120,6 +132,21 @@ pub fn absence(name: &VerifiedName) -> String {
         "{} has no value under \"{}\", in this exact spelling",
         author(name),
         visible::escape(&name.name)
+    )
+}
+
+/// Says that this version has deleted the name, when, and why.
+pub fn deletion(name: &VerifiedName, version: &Version) -> String {
+    let reason = match &version.content {
+        Content::Deleted(reason) => reason_clause(reason),
+        _ => String::new(),
+    };
+    format!(
+        "{} has deleted \"{}\" in version {}, at {}{reason}",
+        author(name),
+        visible::escape(&name.name),
+        count(version.state.version),
+        ledger_time(version.state.timestamp_ms)
     )
 }
 

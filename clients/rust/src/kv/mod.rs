@@ -8,7 +8,9 @@
 mod latest;
 mod link;
 mod list;
+mod many;
 mod own;
+mod past;
 mod put;
 mod refusals;
 mod watch;
@@ -28,15 +30,20 @@ use serde_json::Value;
 use tonic::{Code, Status};
 
 pub use cairn_ledger::apps::kv::Put;
-pub use cairn_ledger::apps::kv::decide::{Basis, Decision, Outcome, Write};
+pub use cairn_ledger::apps::kv::decide::{Action, Basis, Decision, Outcome, Write, add_conditions};
+pub use cairn_ledger::apps::kv::past::Question;
 pub use cairn_ledger::verify::facts::watch::{Change, ChangedVersion, Event};
-pub use cairn_ledger::verify::facts::{Listed, Listing, RestsOn};
-pub use cairn_ledger::verify::{Content, VerifiedName, Version};
+pub use cairn_ledger::verify::facts::{Listed, Listing, NamedVersions, RestsOn};
+pub use cairn_ledger::verify::{Content, DeletionReason, VerifiedName, Version};
 pub use cairn_writes::{Goal, Mode, Options as CallOptions, Report, Row, Written};
 pub use latest::latest;
 pub use link::link;
-pub use list::{ListOptions, list};
-pub use put::{Call, PutOptions, draft_transaction, put, put_all, put_with, transaction};
+pub use list::{ListOptions, ListPagesOptions, Page, Pages, list, list_pages};
+pub use many::get_many;
+pub use past::{ProvenPast, certain_version, past};
+pub use put::{
+    Call, DeleteOptions, PutOptions, delete, draft_transaction, put, put_all, put_with, transaction,
+};
 pub use refusals::{check_author, check_report, over_quota};
 pub use watch::{Watch, WatchOptions, watch};
 
@@ -172,7 +179,7 @@ where
         !(reads_own
             && answer
                 .versions()
-                .any(|version| version.content == Content::Withheld))
+                .any(|version| version.content.is_withheld()))
     };
     let mut backoff = Backoff::new(session.timeout());
     let mut answer = session

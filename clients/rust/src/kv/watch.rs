@@ -39,10 +39,11 @@ pub struct WatchOptions {
     /// The author's current key, for reading the author's restricted values. The node must use TLS, or run on this
     /// host.
     pub own_key: Option<Arc<dyn Signer>>,
-    /// Reads the whole log instead of the indexes, which proves that no change is missing.
+    /// For the changes before edition 11, reads the whole log instead of the indexes, which proves that none is missing.
     pub without_index: bool,
-    /// Relies on the index of one institution if no second index responds. That institution could then omit a change
-    /// unnoticed. By default, the watch reads the log instead, or fails with `TOO_FEW_INDEXES` if that would take long.
+    /// For the changes before edition 11, relies on the index of one institution if no second index responds. That
+    /// institution could then omit a change unnoticed. By default, the watch reads the log instead, or fails with
+    /// `TOO_FEW_INDEXES` if that would take long.
     pub trust_one_index: bool,
     /// Continues even if the author's key is revoked. By default, the watch fails with `AUTHOR_REVOKED`.
     pub allow_revoked: bool,
@@ -234,8 +235,9 @@ impl Watch {
             self.indexes = &self.indexes[1..];
         }
         if let Some(checkpoint) = self.follower.checkpoint() {
+            let unread = start_leaf..self.follower.unproven_end();
             self.policy()
-                .check_log_fallback(&self.session, checkpoint, start_leaf)?;
+                .check_log_fallback(&self.session, checkpoint, unread)?;
         }
         let page = entries::page(&self.session, start_leaf, u32::MAX, true).await?;
         Ok(self.follower.add_entries(page.verified, page.entries)?)

@@ -102,6 +102,25 @@ impl Session {
         Ok(MinTreeSize(self.own_writes().tree_size))
     }
 
+    /// Makes all later reads of this session cover the entry at this leaf, which another process has written. Waits
+    /// until a node has the certificate. If none has it by the timeout, the call fails, and the session is unchanged.
+    pub async fn cover(&self, leaf_index: u64) -> Result<(), Failure> {
+        let covers = |checkpoint: &CertifiedCheckpoint| checkpoint.header().tree_size > leaf_index;
+        let mut backoff = Backoff::new(self.timeout());
+        while !covers(
+            &self
+                .first_where(|| self.checkpoint().boxed(), covers)
+                .await?,
+        ) {
+            if !backoff.pause().await {
+                let message = format!("no node has a certificate that covers leaf {leaf_index}");
+                return Err(Failure::unknown(message).with_key(SIZE_NOT_REACHED));
+            }
+        }
+        self.cover_from_now_on(leaf_index + 1);
+        Ok(())
+    }
+
     /// Reads the current state under a recent certificate that reaches `min`. `ask` gets the `min_tree_size` for its
     /// request, and verifies the response.
     pub(crate) async fn read_current<T, F>(

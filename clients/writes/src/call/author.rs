@@ -1,6 +1,7 @@
 //! Finds the author of the signing key, and checks that the ledger supports the call.
 
 use bytes::Bytes;
+use cairn_ledger::apps::kv::decide::Action;
 use cairn_ledger::apps::kv::{self, Put, Writer};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
@@ -123,10 +124,15 @@ impl PutCall<'_> {
     }
 
     fn check_supported(&self) -> Result<(), PutError> {
+        if self.writes.iter().any(|write| write.action != Action::Put) {
+            Put::check_deletions(self.author.edition).map_err(PutError::refused)?;
+        }
         if self.options.mode == Mode::Transaction {
             Put::check_transactions(self.author.edition).map_err(PutError::refused)?;
         }
-        let has_restricted = self.writes.iter().any(|write| !write.put.is_public);
+        let mut writes = self.writes.iter();
+        let has_restricted =
+            writes.any(|write| write.action == Action::Put && !write.put.is_public);
         if has_restricted && !self.options.allow_unerasable {
             kv::check_erasable(&self.chain.genesis).map_err(|message| PutError::Refused {
                 reason: kv::LEDGER_CANNOT_ERASE,

@@ -48,6 +48,8 @@ pub(super) struct Packed {
     pub id: Hash,
     /// The index and the decision of each row, in the order of the entry's writes.
     pub values: Vec<(usize, Decision)>,
+    /// The index of each row that is a condition, and the version that the entry requires.
+    pub conditions: Vec<(usize, u64)>,
     /// Whether an earlier request has sent the entry.
     pub was_sent: bool,
 }

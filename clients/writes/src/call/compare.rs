@@ -146,11 +146,13 @@ impl PutCall<'_> {
         };
         let kept = latest.filter(|_| self.options.goal == Goal::Plan);
         Ok(Row {
-            written: version_with_value(&decision, states.chain(earlier)),
+            written: version_with_value(&decision, states.chain(earlier))
+                .filter(|_| decision.outcome != Outcome::Checked),
             latest: kept.map(|latest| latest.content.clone()),
             is_uncompared: latest.is_some_and(is_uncompared),
             decision,
             latest_version,
+            is_latest_public: latest.is_some_and(|latest| latest.is_public),
             lost_version,
         })
     }

@@ -89,9 +89,20 @@ impl PutCall<'_> {
     }
 
     fn prepare(&self, index: usize) -> Result<Prepared, PutError> {
-        let version = self.rows[index].decision.version;
-        let put = &self.writes[index].put;
-        Ok(self.author.writer.prepare(put, version)?)
+        let row = &self.rows[index];
+        let writer = &self.author.writer;
+        Ok(self.writes[index].prepare(writer, row.decision.version, row.is_latest_public)?)
+    }
+
+    /// The rows that are conditions, each with the version that it requires. Only an atomic call has any.
+    fn conditions(&self) -> Vec<(usize, u64)> {
+        if !self.is_atomic() {
+            return Vec::new();
+        }
+        let rows = self.writes.iter().zip(&self.rows).enumerate();
+        rows.filter(|(_, (write, row))| write.is_condition(&row.decision))
+            .map(|(index, (_, row))| (index, row.decision.version))
+            .collect()
     }
 
     /// The writes for as many of the first rows as fit into one transaction. An atomic call needs all of them.
@@ -107,9 +118,16 @@ impl PutCall<'_> {
                 break;
             }
         }
-        let fitting = kv::fitting(self.chain, &writes);
+        let conditions = self.conditions().len();
+        let fitting = kv::fitting(self.chain, &writes, conditions);
         writes.truncate(fitting);
-        let message = if fitting == 0 {
+        let message = if conditions > 0 && fitting < due.len() {
+            format!(
+                "nothing was put: a transaction has at most {MAX_WRITES} writes and conditions, and {limit} bytes. \
+                 Only {fitting} of these {} writes fit beside the {conditions} conditions",
+                due.len(),
+            )
+        } else if fitting == 0 {
             let name = visible::escape(&self.writes[due[0]].put.name);
             format!(
                 "the value of \"{name}\" does not fit into an entry, which has at most {limit} bytes on this ledger"
@@ -162,6 +180,7 @@ impl PutCall<'_> {
             id: hash::plain(&entry.envelope),
             entry,
             values: indexes.into_iter().map(decided).collect(),
+            conditions: self.conditions(),
             was_sent: false,
         })
     }
@@ -178,7 +197,12 @@ impl PutCall<'_> {
         let mut writes = Vec::from_iter(self.prepare_first(due)?.into_iter().zip(due));
         writes.sort_unstable_by(|(a, _), (b, _)| a.write.name_hash.cmp(&b.write.name_hash));
         let (writes, indexes): (Vec<Prepared>, Vec<usize>) = writes.into_iter().unzip();
-        Ok((kv::transaction(writes), indexes))
+        let condition = |(index, version)| v1::Condition {
+            name_hash: self.name_hash(index).to_bytes(),
+            version,
+        };
+        let conditions = self.conditions().into_iter().map(condition).collect();
+        Ok((kv::transaction_with(writes, conditions), indexes))
     }
 
     /// Each nonce is public, so it must reveal nothing about the next one.

@@ -27,7 +27,7 @@ use std::collections::{BTreeMap, BTreeSet, HashSet, VecDeque};
 
 use bytes::Bytes;
 use cairn_ledger::apps::kv::confusable::Search;
-use cairn_ledger::apps::kv::decide::Write;
+use cairn_ledger::apps::kv::decide::{Action, Write};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::data::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::encoding::{canonical, visible};
@@ -388,10 +388,20 @@ fn check(writes: &[Write], options: &Options) -> Result<(), PutError> {
     if options.idempotency_key.as_deref() == Some("") {
         return Err(PutError::Invalid(EMPTY_KEY.to_owned()));
     }
+    if options.mode == Mode::List && writes.iter().any(|write| write.action != Action::Put) {
+        let message = "only a transaction can have deletions and conditions, and a list cannot";
+        return Err(PutError::Invalid(message.to_owned()));
+    }
+    if !writes.is_empty() && writes.iter().all(|write| write.action == Action::Check) {
+        let message = "a transaction needs at least one write besides its conditions";
+        return Err(PutError::Invalid(message.to_owned()));
+    }
     let mut names = HashSet::with_capacity(writes.len());
-    for Write { put, .. } in writes {
+    for write in writes {
+        let put = &write.put;
         let name = || visible::escape(&put.name);
-        put.check()
+        write
+            .check()
             .map_err(|why| PutError::Invalid(format!("\"{}\" was not put; {why}", name())))?;
         if !names.insert(&put.name) {
             return Err(PutError::Invalid(format!(

@@ -3,6 +3,7 @@
 //! A rejection does not say which names caused it, so the call compares the entry's rows again. In a list, the rows
 //! that have not lost go into a new entry.
 
+use cairn_ledger::apps::kv::decide::Decision;
 use cairn_ledger::apps::kv::latest_key;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify::Version;
@@ -90,6 +91,9 @@ impl PutCall<'_> {
                     if is_proven {
                         self.undecided.remove(&packed.id);
                     }
+                    let conditions = packed.conditions.iter();
+                    batch.indexes.extend(conditions.map(|(index, _)| index));
+                    batch.indexes.sort_unstable();
                     let rejection = Rejection {
                         packed,
                         is_proven,
@@ -178,8 +182,15 @@ impl PutCall<'_> {
             return Ok(());
         }
         let mut rows = packed.values.iter().map(|(index, _)| &self.rows[*index]);
-        let has_cause =
-            rows.any(|row| !row.is_due()) || self.known_entries(group) > rejection.known_entries;
+        let is_repeated = self.known_entries(group) > rejection.known_entries;
+        let mut has_cause = rows.any(|row| !row.is_due()) || is_repeated;
+        for (index, required) in &packed.conditions {
+            let row = &mut self.rows[*index];
+            if row.latest_version != *required && !is_repeated {
+                self.writes[*index].lose_transaction(&mut row.decision, *required);
+                has_cause = true;
+            }
+        }
         if !has_cause && !rejection.is_proven {
             return Err(PutError::Undecided(format!(
                 "a node reports that entry {} was rejected, but the register shows no conflict",
@@ -190,7 +201,7 @@ impl PutCall<'_> {
             // An expected version was ahead of the register, and has been reached since. Any name may be the cause.
             for (index, submitted) in &packed.values {
                 let decision = &mut self.rows[*index].decision;
-                self.writes[*index].lose_transaction(decision, submitted.version);
+                self.writes[*index].lose_transaction(decision, submitted.version - 1);
             }
         }
         self.undecided.remove(&packed.id);
@@ -202,6 +213,14 @@ impl PutCall<'_> {
         self.cover(leaf_index + 1);
         self.progress.done += packed.values.len() as u64;
         self.progress.total = self.progress.total.max(self.progress.done);
+        for (index, required) in &packed.conditions {
+            // After a false report of a rejection, the row shows a later state.
+            let decision = &mut self.rows[*index].decision;
+            if !self.writes[*index].is_condition(decision) {
+                *decision = Decision::checked(*required);
+            }
+            decision.is_final = true;
+        }
         let is_transaction = !packed.entry.values.is_empty();
         for (position, (index, submitted)) in (0..).zip(&packed.values) {
             let row = &mut self.rows[*index];

@@ -12,7 +12,7 @@
 //! would have led to that entry.
 
 use bytes::Bytes;
-use cairn_ledger::apps::kv::decide::{Basis, Decision, Outcome};
+use cairn_ledger::apps::kv::decide::{Action, Decision, Outcome};
 use cairn_ledger::apps::kv::{self, Prepared};
 use cairn_ledger::encoding::visible;
 use cairn_ledger::hash::Hash;
@@ -194,7 +194,9 @@ impl PutCall<'_> {
                 return Err(another_request(entry_id, &difference));
             }
             let is_same = write.is_value_of(&self.author.writer, &version.as_latest())?;
-            if is_same == Some(false) || version.is_public != write.put.is_public {
+            let has_other_readers =
+                write.action == Action::Put && version.is_public != write.put.is_public;
+            if is_same == Some(false) || has_other_readers {
                 let difference = format!("has another value or other readers for \"{name}\"");
                 return Err(another_request(entry_id, &difference));
             }
@@ -223,8 +225,9 @@ impl PutCall<'_> {
         let missing = if self.is_atomic() {
             omitted.iter().find(|(index, row)| {
                 let write = &self.writes[*index];
-                let is_always_written = write.put.if_version.is_some() || write.basis == Basis::Any;
-                is_always_written || (row.is_due() && !row.is_uncompared)
+                let is_unmet =
+                    write.action != Action::Put && !row.decision.outcome.is_passed_over();
+                write.is_always_written() || is_unmet || (row.is_due() && !row.is_uncompared)
             })
         } else {
             // A list takes its rows in order, until the entry is full.
@@ -235,8 +238,12 @@ impl PutCall<'_> {
         };
         match missing {
             Some((index, _)) => {
-                let name = visible::escape(&self.writes[*index].put.name);
-                let difference = format!("does not write \"{name}\"");
+                let write = &self.writes[*index];
+                let name = visible::escape(&write.put.name);
+                let difference = match write.action {
+                    Action::Check => format!("does not require that version of \"{name}\""),
+                    _ => format!("does not write \"{name}\""),
+                };
                 Err(another_request(entry_id, &difference))
             }
             None => Ok(()),
@@ -264,7 +271,7 @@ impl PutCall<'_> {
             self.author.writer.prepare(&self.writes[index].put, version)
         };
         let writes: Vec<Prepared> = versions.map(prepare).collect::<Result<_, _>>()?;
-        Ok(kv::fitting(self.chain, &writes) == writes.len())
+        Ok(kv::fitting(self.chain, &writes, 0) == writes.len())
     }
 
     /// The row of a value that an earlier call has recorded as this version.

@@ -68,14 +68,11 @@ impl PutCall<'_> {
     /// The rows of a transaction whose versions only the ledger checks, if the call may skip the read.
     fn assumed_rows(&self) -> Option<Vec<Row>> {
         let options = &self.options;
-        // Nodes store a rejected entry, so a repeated call would bring an erased value back to them.
-        let is_public = self.writes.iter().all(|write| write.put.is_public);
         let may_assume = options.may_skip_read
             && options.goal == Goal::Record
             && options.idempotency_key.is_none()
             && self.is_atomic()
-            && self.author.approver.is_none()
-            && is_public;
+            && self.author.approver.is_none();
         if !may_assume {
             return None;
         }
@@ -109,7 +106,14 @@ impl PutCall<'_> {
         self.stage = Stage::CheckingNames;
         let new = self.indexes_where(|row| row.decision.outcome == Outcome::New);
         if !self.options.allow_guessable {
-            let puts = new.iter().map(|index| &self.writes[*index].put);
+            // A condition publishes the hash of its name, too.
+            let absent = self.indexes_where(|row| {
+                row.decision.outcome == Outcome::Checked && row.decision.version == 0
+            });
+            let puts = new
+                .iter()
+                .chain(&absent)
+                .map(|index| &self.writes[*index].put);
             for put in puts.filter(|put| !put.is_public) {
                 guessable::check(&put.name).map_err(|message| PutError::Refused {
                     reason: guessable::NAME_GUESSABLE,
@@ -179,7 +183,7 @@ impl PutCall<'_> {
         }
         for (write, row) in self.writes.iter().zip(&mut self.rows) {
             if row.lost_version > 0 {
-                write.lose_transaction(&mut row.decision, row.lost_version);
+                write.lose_transaction(&mut row.decision, row.lost_version - 1);
             }
             write.join(&mut row.decision);
             if !row.decision.outcome.is_passed_over() {

@@ -3,7 +3,7 @@
 use cairn_ledger::verify::facts::watch::{self, Event};
 use serde::Serialize;
 
-use super::name::{erased_at_leaf, text};
+use super::name::text;
 
 /// One verified change of a register. Apply the change atomically, and store the cursor together with it.
 #[derive(Debug, Clone, Serialize)]
@@ -34,6 +34,8 @@ pub struct Change {
     pub rests_on: &'static str,
     /// The institutions whose indexes were used.
     pub indexes: Vec<String>,
+    /// The leaf from which the author's log proves that no change is missing. Null before edition 11.
+    pub proven_from_leaf: Option<u64>,
 }
 
 impl Change {
@@ -56,6 +58,7 @@ impl Change {
             cursor: change.cursor.clone(),
             rests_on: change.rests_on.key(),
             indexes: change.indexes.clone(),
+            proven_from_leaf: change.proven_from_leaf,
         };
         match &change.event {
             Event::Write {
@@ -79,17 +82,19 @@ impl Change {
 pub struct ChangedVersion {
     /// The hash of the author's id and the name.
     pub name_hash: String,
-    /// The name. Null unless the state is "present".
+    /// The name. Null if it is withheld or erased.
     pub name: Option<String>,
     /// The version number. Null for a restricted "named-value" whose body is missing.
     pub version: Option<u64>,
     /// The state "withheld" means that the value is restricted, and that the node did not return it.
-    #[cfg_attr(test, schemars(extend("enum" = ["present", "withheld", "erased"])))]
+    #[cfg_attr(test, schemars(extend("enum" = ["present", "withheld", "erased", "deleted"])))]
     pub state: &'static str,
     /// The value. Null unless the state is "present".
     pub value: Option<String>,
     /// The value as text, if it is valid UTF-8.
     pub text: Option<String>,
+    /// Why the name was deleted. Null unless the state is "deleted", and the author's reason is shown.
+    pub reason: Option<String>,
     /// Whether everybody may read the name and the value.
     pub is_public: bool,
     /// The entry that wrote the version.
@@ -112,11 +117,12 @@ impl ChangedVersion {
             state: version.content.key(),
             value: value.map(hex::encode),
             text: value.and_then(|value| text(value)),
+            reason: version.content.reason().map(str::to_owned),
             is_public: version.is_public,
             entry_id: version.entry_id.to_string(),
             leaf_index: version.leaf_index,
             position: version.position,
-            erased_at_leaf: erased_at_leaf(&version.content),
+            erased_at_leaf: version.content.erased_by(),
         }
     }
 }

@@ -21,12 +21,18 @@ pub struct ListingSummary {
     pub withheld: u64,
     /// The number of other names, with any prefix, whose latest versions are erased.
     pub erased: u64,
-    /// The evidence that no name is missing: the merged indexes of two institutions, the whole log, or the index of one
-    /// institution. One index counts only if the caller trusts it, or if the ledger has no other institution.
+    /// The number of other names, with any prefix, that are deleted.
+    pub deleted: u64,
+    /// The weakest evidence that no name is missing. "log" is a proof, by the author's log or by the whole log. The other
+    /// values are the merged indexes of two institutions, and the index of one institution. One index counts only if
+    /// the caller trusts it, or if the ledger has no other institution.
     #[cfg_attr(test, schemars(extend("enum" = ["two-indexes", "one-index", "log"])))]
     pub rests_on: &'static str,
     /// The institutions whose indexes were used.
     pub indexes: Vec<String>,
+    /// The author's log proves that no name is missing that was created from this leaf on. Null before edition 11, and if
+    /// the caller has chosen the whole log or an incomplete listing.
+    pub proven_from_leaf: Option<u64>,
     /// A sentence that explains `rests_on`.
     pub completeness: String,
     /// The time up to which the listing is known to be the latest state, in milliseconds since 1970.
@@ -48,6 +54,8 @@ impl ListingSummary {
             prefix: listing.prefix.clone(),
             withheld: listing.withheld,
             erased: listing.erased,
+            deleted: listing.deleted,
+            proven_from_leaf: listing.proven_from_leaf,
             rests_on: listing.rests_on.key(),
             indexes: listing.indexes.clone(),
             completeness: listing.completeness(),
@@ -77,6 +85,7 @@ impl ListedValue {
             state: "present",
             value: Some(hex::encode(&listed.value)),
             text: text(&listed.value),
+            reason: None,
             is_public: listed.is_public,
             commitment: listed.commitment.to_string(),
             entry_id: listed.entry_id.to_string(),

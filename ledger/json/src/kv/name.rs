@@ -2,7 +2,7 @@
 
 use cairn_ledger::apps::kv::value_id;
 use cairn_ledger::verify::facts::not_shown;
-use cairn_ledger::verify::{Content, VerifiedName, Version};
+use cairn_ledger::verify::{VerifiedName, Version};
 use serde::Serialize;
 
 use crate::certificate::{CertificateFacts, NotShown};
@@ -74,12 +74,14 @@ pub struct VersionFacts {
     /// The version number, starting at 1.
     pub version: u64,
     /// The state "withheld" means that the value is restricted, and that the node did not return it.
-    #[cfg_attr(test, schemars(extend("enum" = ["present", "withheld", "erased"])))]
+    #[cfg_attr(test, schemars(extend("enum" = ["present", "withheld", "erased", "deleted"])))]
     pub state: &'static str,
     /// The value. Null unless the state is "present".
     pub value: Option<String>,
     /// The value as text, if it is valid UTF-8.
     pub text: Option<String>,
+    /// Why the name was deleted. Null unless the state is "deleted", and the author's reason is shown.
+    pub reason: Option<String>,
     /// Whether everybody may read the value.
     pub is_public: bool,
     /// The hash of the name, the version and the value.
@@ -101,7 +103,7 @@ pub struct VersionFacts {
 }
 
 impl VersionFacts {
-    fn of(version: &Version) -> VersionFacts {
+    pub(super) fn of(version: &Version) -> VersionFacts {
         let state = &version.state;
         let value = version.content.value();
         VersionFacts {
@@ -109,6 +111,7 @@ impl VersionFacts {
             state: version.content.key(),
             value: value.map(hex::encode),
             text: value.and_then(|value| text(value)),
+            reason: version.content.reason().map(str::to_owned),
             is_public: version.is_public,
             commitment: hex::encode(&state.commitment),
             entry_id: hex::encode(&state.entry_id),
@@ -117,25 +120,27 @@ impl VersionFacts {
             position: value_id(state).map(|id| id.position),
             approved_by: version.approved_by.as_ref().map(hex::encode),
             signed_by: hex::encode(&version.signed_by),
-            erased_at_leaf: erased_at_leaf(&version.content),
+            erased_at_leaf: version.content.erased_by(),
         }
     }
 }
 
-/// The keys of [`VersionFacts`] for the latest version. They are null if the name has no value.
+/// The keys of [`VersionFacts`] for the latest version. They are null if the name was never written.
 #[derive(Debug, Clone, Default, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct LatestVersion {
-    /// The number of the latest version, or 0 if the name has no value.
+    /// The number of the latest version, or 0 if the name was never written.
     pub version: u64,
     /// The state "withheld" means that the value is restricted, and that the node did not return it. The state
     /// "no-author" means that no author has this id.
-    #[cfg_attr(test, schemars(extend("enum" = ["present", "withheld", "erased", "absent", "no-author"])))]
+    #[cfg_attr(test, schemars(extend("enum" = ["present", "withheld", "erased", "deleted", "absent", "no-author"])))]
     pub state: &'static str,
     /// The value in hex. Null unless the state is "present".
     pub value: Option<String>,
     /// The value as text, if it is valid UTF-8.
     pub text: Option<String>,
+    /// Why the name was deleted. Null unless the state is "deleted", and the author's reason is shown.
+    pub reason: Option<String>,
     /// Whether everybody may read the value.
     pub is_public: Option<bool>,
     /// The hash of the name, the version and the value.
@@ -157,7 +162,7 @@ pub struct LatestVersion {
 }
 
 impl LatestVersion {
-    fn none(state: &'static str) -> LatestVersion {
+    pub(super) fn none(state: &'static str) -> LatestVersion {
         LatestVersion {
             state,
             ..LatestVersion::default()
@@ -173,6 +178,7 @@ impl From<VersionFacts> for LatestVersion {
             state,
             value,
             text,
+            reason,
             is_public,
             commitment,
             entry_id,
@@ -188,6 +194,7 @@ impl From<VersionFacts> for LatestVersion {
             state,
             value,
             text,
+            reason,
             is_public: Some(is_public),
             commitment: Some(commitment),
             entry_id: Some(entry_id),
@@ -204,11 +211,4 @@ impl From<VersionFacts> for LatestVersion {
 /// The value as text, if it is valid UTF-8.
 pub(super) fn text(value: &[u8]) -> Option<String> {
     str::from_utf8(value).ok().map(str::to_owned)
-}
-
-pub(super) fn erased_at_leaf(content: &Content) -> Option<u64> {
-    match content {
-        Content::Erased(leaf_index) => Some(*leaf_index),
-        _ => None,
-    }
 }

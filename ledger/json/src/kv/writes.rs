@@ -119,6 +119,8 @@ pub struct WriteFacts {
     pub position: Option<u16>,
     /// Whether everybody may read the name and the value.
     pub is_public: bool,
+    /// Whether the write deletes the name. A deletion has no value.
+    pub is_deletion: bool,
     /// The name. Null if it is withheld or erased, and in the receipt of a transaction.
     pub name: Option<String>,
     /// The version number. Null for a "named-value" whose body is missing.
@@ -127,20 +129,26 @@ pub struct WriteFacts {
     pub value: Option<String>,
     /// The value as text, if it is valid UTF-8.
     pub text: Option<String>,
+    /// The reason for a deletion, if the author gave one and the name is shown.
+    pub reason: Option<String>,
 }
 
 impl WriteFacts {
     /// The facts of a write.
     pub fn of(write: &RecordedWrite) -> WriteFacts {
         let content = write.content.as_ref();
+        let value = content.filter(|_| !write.is_deletion);
+        let reason = content.map(|content| content.reason.clone());
         WriteFacts {
+            is_deletion: write.is_deletion,
+            reason: reason.filter(|reason| write.is_deletion && !reason.is_empty()),
             name_hash: write.name_hash.to_string(),
             position: write.position,
             is_public: write.is_public,
             name: content.map(|content| content.name.clone()),
             version: write.version,
-            value: content.map(|content| hex::encode(&content.value)),
-            text: content.and_then(|content| text(&content.value)),
+            value: value.map(|content| hex::encode(&content.value)),
+            text: value.and_then(|content| text(&content.value)),
         }
     }
 }

@@ -3,7 +3,8 @@
 use bytes::Bytes;
 use cairn_proto::v1;
 
-use super::{Put, Writer};
+pub use super::action::{Action, add_conditions};
+use super::{Put, Writer, guessable};
 use crate::data::transaction::MAX_WRITES;
 use crate::encoding::visible;
 use crate::entry::NotSigned;
@@ -14,20 +15,25 @@ const MAX_NAMED: usize = 10;
 /// Two writers that increment a counter put equal values, and only one of them has counted.
 const IS_EQUAL: &str = "(the value is equal, but this call did not write it)";
 
-/// A value to put, and what its writer knew of the name.
+/// A row of a call: what to do with a name, and what its writer knew of the name.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Write {
-    /// The value. Its `if_version` takes precedence over the basis.
+    /// The name and the value. Its `if_version` takes precedence over the basis. A deletion or a condition has only the
+    /// name and `if_version`.
     pub put: Put,
     /// What the value is meant to replace.
     pub basis: Basis,
+    /// Whether the row is a value, a deletion or a condition.
+    pub action: Action,
 }
 
 /// What a value is meant to replace.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Basis {
-    /// Whatever is the latest version.
+    /// Whatever is the latest version. In a list, that must not be a deletion.
     Any,
+    /// Whatever is the latest value, but never a deletion: the value is a row of a file.
+    Overwrite,
     /// Nothing: the value is a row of a file, which may be older than the register. It can only create its name.
     Unstated,
     /// This version, which a listing of the register has shown. 0: the listing did not have the name.
@@ -75,8 +81,12 @@ pub enum Outcome {
     Changed,
     /// The latest version has it, but it becomes the next version anyway, so that the ledger checks the version.
     Rewritten,
-    /// The latest version has it.
+    /// The next version deletes the name.
+    Deleted,
+    /// The latest version has it. For a deletion: the name is deleted already.
     Unchanged,
+    /// The row is a condition, which holds.
+    Checked,
     /// An earlier call with the same idempotency key has recorded it.
     Repeated,
     /// It is an unchanged row of a list, and somebody has put another value since, which stays.
@@ -91,14 +101,17 @@ pub enum Outcome {
     Restricted,
     /// It would create a name that looks like another name.
     Confusable,
+    /// The row is a deletion, and the name has no value. It may be mistyped.
+    Absent,
 }
 
 impl Outcome {
     /// The outcomes with which a call fails. The first one that occurs is reported.
-    pub const REFUSED: [Outcome; 3] = [
+    pub const REFUSED: [Outcome; 4] = [
         Outcome::Restricted,
         Outcome::Confusable,
         Outcome::Conflicting,
+        Outcome::Absent,
     ];
 
     /// The name for programs.
@@ -107,7 +120,9 @@ impl Outcome {
             Outcome::New => "new",
             Outcome::Changed => "changed",
             Outcome::Rewritten => "rewritten",
+            Outcome::Deleted => "deleted",
             Outcome::Unchanged => "unchanged",
+            Outcome::Checked => "checked",
             Outcome::Repeated => "repeated",
             Outcome::Superseded => "superseded",
             Outcome::Erased => "erased",
@@ -115,12 +130,16 @@ impl Outcome {
             Outcome::Conflicting => "conflicting",
             Outcome::Restricted => "restricted",
             Outcome::Confusable => "confusable",
+            Outcome::Absent => "absent",
         }
     }
 
     /// Whether an entry is submitted.
     pub fn is_written(self) -> bool {
-        matches!(self, Outcome::New | Outcome::Changed | Outcome::Rewritten)
+        matches!(
+            self,
+            Outcome::New | Outcome::Changed | Outcome::Rewritten | Outcome::Deleted
+        )
     }
 
     /// Whether the value needs no entry, and does not make the call fail.
@@ -139,6 +158,7 @@ impl Outcome {
             Outcome::Conflicting => Some("VERSION_CONFLICT"),
             Outcome::Restricted => Some("VALUE_RESTRICTED"),
             Outcome::Confusable => Some("NAME_CONFUSABLE"),
+            Outcome::Absent => Some("NAME_ABSENT"),
             _ => None,
         }
     }
@@ -156,6 +176,9 @@ impl Outcome {
             return format!(
                 "nothing was put: {named}; correct the spelling, or the register would have both names"
             );
+        }
+        if self == Outcome::Absent {
+            return format!("nothing was changed, because there is no value to delete: {named}");
         }
         let which = match (remarks.len(), total) {
             (_, 1) => "the value was not put".to_owned(),
@@ -211,10 +234,25 @@ pub struct Decision {
     pub remark: Option<String>,
 }
 
+impl Decision {
+    /// The decision about a condition that the ledger checks.
+    pub fn checked(version: u64) -> Decision {
+        Decision {
+            outcome: Outcome::Checked,
+            version,
+            is_final: true,
+            remark: None,
+        }
+    }
+}
+
 impl From<Put> for Write {
     fn from(put: Put) -> Write {
-        let basis = Basis::Any;
-        Write { put, basis }
+        Write {
+            put,
+            basis: Basis::Any,
+            action: Action::Put,
+        }
     }
 }
 
@@ -222,6 +260,7 @@ impl Write {
     /// The version before the `latest` one whose commitment the decision needs.
     pub fn earlier_version(&self, latest: u64) -> Option<u64> {
         let version = match (self.put.if_version, &self.basis) {
+            _ if self.action != Action::Put => return None,
             (Some(before), _) => before.saturating_add(1),
             (None, Basis::Listed(version)) => *version,
             (None, _) => return None,
@@ -231,6 +270,9 @@ impl Write {
 
     /// Decides what becomes of the value.
     pub fn decide(&self, writer: &Writer<'_>, seen: Seen<'_>) -> Result<Decision, NotSigned> {
+        if self.action != Action::Put {
+            return Ok(self.decide_without_value(seen));
+        }
         let number = seen.latest.map_or(0, |latest| latest.state.version);
         let earlier = match seen.earlier {
             Some(state) if writer.has_committed_to(&self.put, state)? => Some(state.version),
@@ -271,18 +313,40 @@ impl Write {
     }
 
     /// The decision if `if_version` is the latest version. With it, a transaction needs no read.
+    ///
+    /// Nodes store a rejected entry, so a repeated call would bring an erased value back to them. A restricted value
+    /// therefore always needs the read. So does a deletion, which may have to be restricted, and a condition whose name
+    /// has personal data, because that name may not be on the ledger yet.
     pub fn as_expected(&self) -> Option<Decision> {
         let latest = self.put.if_version?;
+        let (outcome, version) = match self.action {
+            Action::Check => {
+                let is_harmless = guessable::check(&self.put.name).is_ok();
+                return is_harmless.then(|| Decision::checked(latest));
+            }
+            Action::Put if self.put.is_public && latest == 0 => (Outcome::New, 1),
+            Action::Put if self.put.is_public => (Outcome::Changed, latest.saturating_add(1)),
+            Action::Put | Action::Delete { .. } => return None,
+        };
         Some(Decision {
-            outcome: if latest == 0 {
-                Outcome::New
-            } else {
-                Outcome::Changed
-            },
-            version: latest.saturating_add(1),
+            outcome,
+            version,
             is_final: true,
             remark: None,
         })
+    }
+
+    /// Whether an atomic call that has an entry always writes this row.
+    pub fn is_always_written(&self) -> bool {
+        match self.action {
+            Action::Put => self.put.if_version.is_some() || self.replaces_any_value(),
+            Action::Delete { .. } => self.put.if_version.is_some(),
+            Action::Check => false,
+        }
+    }
+
+    fn replaces_any_value(&self) -> bool {
+        matches!(self.basis, Basis::Any | Basis::Overwrite)
     }
 
     /// Whether the version has this value. `None`: the version is restricted, and another key has signed it.
@@ -291,12 +355,21 @@ impl Write {
         writer: &Writer<'_>,
         version: &Latest<'_>,
     ) -> Result<Option<bool>, NotSigned> {
-        writer.is_value_of(version, &self.put.name, &self.put.value)
+        match self.action {
+            Action::Put => writer.is_value_of(version, &self.put.name, &self.put.value),
+            Action::Delete { .. } => self.is_deletion_of(writer, version),
+            Action::Check => Ok(Some(false)),
+        }
     }
 
     /// Changes the decision about a value that the latest version has, in a transaction that
     /// [needs an entry](needs_no_entry).
     pub fn join(&self, decision: &mut Decision) {
+        if self.is_condition(decision) {
+            // The ledger checks it again.
+            decision.is_final = true;
+            return;
+        }
         if !matches!(decision.outcome, Outcome::Unchanged | Outcome::Erased) {
             return;
         }
@@ -310,7 +383,7 @@ impl Write {
                 format!("was erased in version {latest}; to put a value, pass that as if_version")
             }
             // Written again, so that the transaction fails if the name changes meanwhile.
-            (None, Basis::Any) => {
+            (None, Basis::Any | Basis::Overwrite) => {
                 *decision = Decision {
                     outcome: Outcome::Rewritten,
                     version: latest + 1,
@@ -324,15 +397,15 @@ impl Write {
         *decision = self.conflict(&remark);
     }
 
-    /// Makes this write a cause of its transaction's rejection. `decision` is from after the rejection, and `version`
-    /// is the one that was submitted.
-    pub fn lose_transaction(&self, decision: &mut Decision, version: u64) {
+    /// Makes this row a cause of its transaction's rejection. `decision` is from after the rejection, and `expected`
+    /// is the version that the transaction took for the latest one.
+    pub fn lose_transaction(&self, decision: &mut Decision, expected: u64) {
         if decision.outcome != Outcome::Conflicting {
-            *decision = self.conflict(&format!("was not at version {}", version - 1));
+            *decision = self.conflict(&format!("was not at version {expected}"));
         }
     }
 
-    fn conflict(&self, remark: &str) -> Decision {
+    pub(super) fn conflict(&self, remark: &str) -> Decision {
         Decision {
             outcome: Outcome::Conflicting,
             version: 0,
@@ -380,6 +453,13 @@ impl Write {
             Outcome::Erased
         } else if is_there {
             Outcome::Unchanged
+        } else if latest.state.deleted && self.replaces_any_value() {
+            // A list may be older than the deletion.
+            if is_atomic && self.basis == Basis::Any {
+                Outcome::Changed
+            } else {
+                Outcome::Conflicting
+            }
         } else if latest.is_erased && is_same.is_none() {
             self.after_unknown_erased_value()
         } else {
@@ -422,7 +502,7 @@ impl Write {
             });
         }
         Ok(match &self.basis {
-            Basis::Any => Outcome::Changed,
+            Basis::Any | Basis::Overwrite => Outcome::Changed,
             Basis::Listed(version) if *version == latest.state.version => Outcome::Changed,
             Basis::Listed(_) if was_put => Outcome::Superseded,
             Basis::Previous(Some(value))
@@ -444,7 +524,16 @@ impl Write {
     ) -> Option<String> {
         let number = latest.map_or(0, |latest| latest.state.version);
         let is_erased = latest.is_some_and(|latest| latest.is_erased);
+        let is_deleted = latest.is_some_and(|latest| latest.state.deleted);
         let remark = match (outcome, self.expected_version()) {
+            (Outcome::Superseded, _) if is_deleted => {
+                format!("was deleted in version {number}, and stays deleted")
+            }
+            (Outcome::Conflicting, _) if is_deleted => {
+                format!(
+                    "was deleted in version {number}; to create it again, pass that as if_version"
+                )
+            }
             (Outcome::Superseded, _) if is_erased => {
                 format!("is at the later version {number}, which is erased")
             }
@@ -470,7 +559,9 @@ impl Write {
                 format!("was erased in version {number}; to put a value, pass that as if_version")
             }
             (Outcome::Conflicting, None) => match self.basis {
-                Basis::Any => format!("got another value meanwhile, and is at version {number}"),
+                Basis::Any | Basis::Overwrite => {
+                    format!("got another value meanwhile, and is at version {number}")
+                }
                 Basis::Unstated => {
                     format!("is at version {number}, which this row would replace")
                 }
@@ -503,6 +594,9 @@ impl Writer<'_> {
         name: &str,
         value: &Bytes,
     ) -> Result<Option<bool>, NotSigned> {
+        if latest.state.deleted {
+            return Ok(Some(false));
+        }
         if let Some(shown) = latest.value {
             return Ok(Some(shown == value));
         }

@@ -5,16 +5,20 @@
 //! `NAMED_VALUE`, or beside the body of a [transaction](crate::data::transaction). The map has a state for each
 //! version, with the hash of the state before, so the latest state proves the whole history.
 //!
+//! A deletion is a version too. It has the name and a reason instead of a value, and erases nothing.
+//!
 //! An index could not be proven, and a tree for each name would be a third kind of proof. The cost is a key for each
 //! version, and that a history is read from the latest version back.
 //!
-//! `rules` accepts or rejects writes. For clients, `decide` determines what a write does, `confusable` finds new
+//! `rules` accepts or rejects writes. For clients, `decide` and `action` determine what a write does, `confusable` finds new
 //! names that look like existing names, `guessable` finds personal data in names, and `put` creates the entries. `recorded` reads the writes of an entry of
-//! either kind. `prove` creates the proofs, and [`crate::verify::kv`] verifies them.
+//! either kind. `prove` creates the proofs, and [`crate::verify::kv`] verifies them. `past` proves past values.
 
+mod action;
 pub mod confusable;
 pub mod decide;
 pub mod guessable;
+pub mod past;
 pub mod prove;
 mod put;
 pub mod recorded;
@@ -22,7 +26,7 @@ pub(crate) mod rules;
 
 use cairn_proto::v1::{self, RejectReason};
 
-pub use put::{Prepared, Put, Writer, fitting, transaction};
+pub use put::{Prepared, Put, Writer, fitting, transaction, transaction_with};
 pub use rules::check_values;
 
 use crate::data::map;
@@ -39,6 +43,8 @@ pub const NAMESPACE: &str = "kv";
 pub const MAX_NAME: usize = 200;
 /// The longest value, in bytes.
 pub const MAX_VALUE: usize = 65_536;
+/// The longest reason for a deletion, in bytes.
+pub const MAX_REASON: usize = 1_000;
 
 /// The hash under which the ledger knows this name of the author with this id.
 pub fn name_hash(author: &[u8], name: &str) -> Hash {
@@ -105,6 +111,16 @@ fn check(name: &str, value: &[u8]) -> Result<(), String> {
         1..=MAX_VALUE => Ok(()),
         length => Err(format!("value: 1 to {MAX_VALUE} bytes, not {length}")),
     }
+}
+
+fn check_deletion(name: &str, reason: &str) -> Result<(), String> {
+    check_name(name)?;
+    if reason.len() > MAX_REASON || reason.contains(visible::is_hidden) {
+        return Err(format!(
+            "reason: one line of at most {MAX_REASON} bytes, without control characters or invisible characters"
+        ));
+    }
+    Ok(())
 }
 
 /// The value of a version that a transaction has written. `None`: the version is the body of a `NAMED_VALUE`.

@@ -45,6 +45,18 @@ impl Source<'_> {
         let latest = (self.prove)(&latest_key(&key))?;
         let first = (!latest.value.is_empty()).then(|| latest.value.clone());
         let first = first.map(|value| map::decode(value, NAMESPACE, &key.0));
+        let versions = self.versions_from(&key, first.transpose()?, most)?;
+        self.proof_with(author, name, latest, versions)
+    }
+
+    /// The proof of these versions. `newest` proves the state of the first one.
+    pub(super) fn proof_with(
+        self,
+        author: Bytes,
+        name: String,
+        newest: v1::MapProof,
+        versions: Vec<v1::KvVersion>,
+    ) -> Result<v1::KvProof, StateError> {
         let prove_author = |id: &[u8]| (self.prove)(&map_key(signers::NAMESPACE, id));
         let author_proof = prove_author(&author)?;
         let record: v1::Author =
@@ -55,15 +67,16 @@ impl Source<'_> {
             approver_proof: approver.map(prove_author).transpose()?,
             author,
             name,
-            latest: Some(latest),
-            pages: vec![self.page_from(&key, first.transpose()?, most)?],
+            latest: Some(newest),
+            pages: vec![self.page_of(versions)?],
         })
     }
 
     /// The page that begins with `version`. It is empty unless a later version has replaced that.
     pub fn page(self, name_hash: &Hash, version: u64) -> Result<v1::KvPage, StateError> {
         let first = map::message(self.state, NAMESPACE, &earlier_key(name_hash, version))?;
-        self.page_from(name_hash, first, PAGE_VERSIONS)
+        let versions = self.versions_from(name_hash, first, PAGE_VERSIONS)?;
+        self.page_of(versions)
     }
 
     /// The response of `BatchGetValues` for the first of these names. `proofs` are those of their latest states.
@@ -136,7 +149,11 @@ impl Source<'_> {
     }
 
     /// The state of a version that a later version has replaced.
-    fn earlier_state(&self, name_hash: &Hash, version: u64) -> Result<v1::KvState, StateError> {
+    pub(super) fn earlier_state(
+        &self,
+        name_hash: &Hash,
+        version: u64,
+    ) -> Result<v1::KvState, StateError> {
         // Proofs come from the cache of the map, which is cheaper than a read of the state.
         let key = earlier_key(name_hash, version);
         let value = (self.prove)(&map_key(NAMESPACE, &key))?.value;
@@ -150,7 +167,7 @@ impl Source<'_> {
     }
 
     /// A transaction is included only `with_transaction`. A `NAMED_VALUE` always is, because its body is the value.
-    fn version(
+    pub(super) fn version(
         &self,
         state: v1::KvState,
         with_transaction: bool,
@@ -189,12 +206,12 @@ impl Source<'_> {
         Ok(version)
     }
 
-    fn page_from(
-        self,
+    fn versions_from(
+        &self,
         key: &Hash,
         mut next: Option<v1::KvState>,
         most: usize,
-    ) -> Result<v1::KvPage, StateError> {
+    ) -> Result<Vec<v1::KvVersion>, StateError> {
         let (mut versions, mut bytes) = (Vec::new(), 0);
         while let Some(state) = next.take() {
             let before = state.version - 1;
@@ -205,10 +222,10 @@ impl Source<'_> {
                 next = Some(self.earlier_state(key, before)?);
             }
         }
-        self.page_of(versions)
+        Ok(versions)
     }
 
-    fn page_of(self, versions: Vec<v1::KvVersion>) -> Result<v1::KvPage, StateError> {
+    pub(super) fn page_of(self, versions: Vec<v1::KvVersion>) -> Result<v1::KvPage, StateError> {
         let lacks_body = versions.iter().any(|version| version.erased.is_some());
         let kinds = || (self.prove)(&map_key(ERASED_KINDS_NAMESPACE, &[]));
         Ok(v1::KvPage {

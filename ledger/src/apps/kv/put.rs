@@ -15,7 +15,7 @@ use prost::Message as _;
 use super::{check, name_hash};
 use crate::chain::Chain;
 use crate::data::transaction::{self, MAX_WRITES};
-use crate::edition::{Feature, NAMED_VALUES, TRANSACTIONS};
+use crate::edition::{DELETIONS, Feature, NAMED_VALUES, TRANSACTIONS};
 use crate::encoding::canonical;
 use crate::entry::{Draft, NotSigned, Signer};
 use crate::hash::{self, Hash};
@@ -26,6 +26,8 @@ const SALT_TAG: &[u8] = b"cairn v1 kv salt";
 const SALT_KEY_TAG: &[u8] = b"cairn v1 kv transaction salts";
 /// More than a transaction needs beside its writes and values: the envelope, two signatures and the root.
 const TRANSACTION_OVERHEAD: usize = 512;
+/// At least the bytes of a condition in a transaction.
+const CONDITION_BYTES: usize = 48;
 /// The length of a restricted body is public, so it is a multiple of this.
 const STEP: usize = 512;
 /// The padding's tag and length, if that takes two bytes. It does from `LEAST_PADDING` on.
@@ -62,6 +64,11 @@ impl Put {
         check_feature(TRANSACTIONS, "transactions", edition)
     }
 
+    /// Like [`Put::check_edition`], for deletions and conditions.
+    pub fn check_deletions(edition: u32) -> Result<(), (RejectReason, String)> {
+        check_feature(DELETIONS, "deletions and conditions", edition)
+    }
+
     /// The `NAMED_VALUE` that makes this the given `version`, without nonce and expiry. `author` is the id of `key`.
     pub fn draft(
         &self,
@@ -71,7 +78,8 @@ impl Put {
         version: u64,
     ) -> Result<Draft, NotSigned> {
         let subject = name_hash(author, &self.name);
-        let body = self.encode(&subject, version, |context| {
+        let message = self.message(&subject, version);
+        let body = encode(message, self.is_public, |context| {
             let signature = key.signature(&[SALT_TAG, &chain_id.0, context].concat())?;
             Ok(hash::plain(&signature))
         })?;
@@ -90,34 +98,40 @@ impl Put {
         })
     }
 
-    /// The canonical bytes of the `NamedValue`. `salt` gets name hash ‖ version ‖ the hash of the value.
-    fn encode(
-        &self,
-        name_hash: &Hash,
-        version: u64,
-        salt: impl FnOnce(&[u8]) -> Result<Hash, NotSigned>,
-    ) -> Result<Bytes, NotSigned> {
-        let mut message = v1::NamedValue {
+    fn message(&self, name_hash: &Hash, version: u64) -> v1::NamedValue {
+        v1::NamedValue {
             name_hash: name_hash.to_bytes(),
             name: self.name.clone(),
             version,
             value: self.value.clone(),
             ..Default::default()
-        };
-        if !self.is_public {
-            let context = [
-                &name_hash.0[..],
-                &version.to_be_bytes(),
-                &hash::plain(&self.value).0,
-            ]
-            .concat();
-            message.salt = salt(&context)?.to_bytes();
-            let unpadded = message.encoded_len() + PADDING_HEAD;
-            let padded = (unpadded + LEAST_PADDING).next_multiple_of(STEP);
-            message.padding = vec![0; padded - unpadded].into();
         }
-        Ok(canonical::encode(&message))
     }
+}
+
+/// The canonical bytes of a `NamedValue`, with a salt and a padding unless it is public. `salt` gets name hash ‖
+/// version ‖ the hash of the value. For a deletion, the hash of the reason follows.
+fn encode(
+    mut message: v1::NamedValue,
+    is_public: bool,
+    salt: impl FnOnce(&[u8]) -> Result<Hash, NotSigned>,
+) -> Result<Bytes, NotSigned> {
+    if !is_public {
+        let mut context = [
+            &message.name_hash[..],
+            &message.version.to_be_bytes(),
+            &hash::plain(&message.value).0,
+        ]
+        .concat();
+        if message.value.is_empty() {
+            context.extend(hash::plain(message.reason.as_bytes()).0);
+        }
+        message.salt = salt(&context)?.to_bytes();
+        let unpadded = message.encoded_len() + PADDING_HEAD;
+        let padded = (unpadded + LEAST_PADDING).next_multiple_of(STEP);
+        message.padding = vec![0; padded - unpadded].into();
+    }
+    Ok(canonical::encode(&message))
 }
 
 fn check_feature(feature: Feature, name: &str, edition: u32) -> Result<(), (RejectReason, String)> {
@@ -156,16 +170,46 @@ impl<'a> Writer<'a> {
     /// The write of a transaction that makes `put` the given `version`.
     pub fn prepare(&self, put: &Put, version: u64) -> Result<Prepared, NotSigned> {
         let name_hash = name_hash(&self.author.0, &put.name);
-        let value = put.encode(&name_hash, version, |context| {
+        self.prepare_message(put.message(&name_hash, version), put.is_public, false)
+    }
+
+    /// The write of a transaction that deletes a name with the given `version`. `reason` may be empty.
+    pub fn prepare_deletion(
+        &self,
+        name: &str,
+        reason: &str,
+        is_public: bool,
+        version: u64,
+    ) -> Result<Prepared, NotSigned> {
+        let message = v1::NamedValue {
+            name_hash: name_hash(&self.author.0, name).to_bytes(),
+            name: name.to_owned(),
+            version,
+            reason: reason.to_owned(),
+            ..Default::default()
+        };
+        self.prepare_message(message, is_public, true)
+    }
+
+    fn prepare_message(
+        &self,
+        message: v1::NamedValue,
+        is_public: bool,
+        deleted: bool,
+    ) -> Result<Prepared, NotSigned> {
+        let name_hash = message.name_hash.clone();
+        let version = message.version;
+        let value = encode(message, is_public, |context| {
             Ok(Hash(
                 blake3::keyed_hash(&self.salt_key()?.0, context).into(),
             ))
         })?;
         let write = v1::Write {
-            name_hash: name_hash.to_bytes(),
+            name_hash,
             version,
             commitment: hash::plain(&value).to_bytes(),
-            restricted: !put.is_public,
+            restricted: !is_public,
+            deleted,
         };
         Ok(Prepared { write, value })
     }
@@ -198,20 +242,32 @@ impl Prepared {
     }
 }
 
-/// How many of the first writes fit into one transaction of this ledger, with room for an approval.
-pub fn fitting<'a>(chain: &Chain, writes: impl IntoIterator<Item = &'a Prepared>) -> usize {
+/// How many of the first writes fit into one transaction of this ledger, with room for an approval and for so many
+/// conditions.
+pub fn fitting<'a>(
+    chain: &Chain,
+    writes: impl IntoIterator<Item = &'a Prepared>,
+    conditions: usize,
+) -> usize {
     let limit = chain.limits().max_entry_bytes as usize;
-    let mut bytes = TRANSACTION_OVERHEAD;
+    let mut bytes = TRANSACTION_OVERHEAD + conditions * CONDITION_BYTES;
     let fits = |write: &&Prepared| {
         bytes += write.encoded_len();
         bytes <= limit
     };
-    writes.into_iter().take(MAX_WRITES).take_while(fits).count()
+    let room = MAX_WRITES.saturating_sub(conditions);
+    writes.into_iter().take(room).take_while(fits).count()
 }
 
 /// The transaction of these writes, without nonce and expiry. Their names must differ. They are sorted by name hash,
 /// so the entry does not reveal the order of an office's list.
-pub fn transaction(mut writes: Vec<Prepared>) -> Draft {
+pub fn transaction(writes: Vec<Prepared>) -> Draft {
+    transaction_with(writes, Vec::new())
+}
+
+/// Like [`transaction`], with conditions on other names.
+pub fn transaction_with(mut writes: Vec<Prepared>, mut conditions: Vec<v1::Condition>) -> Draft {
+    conditions.sort_unstable_by(|a, b| a.name_hash.cmp(&b.name_hash));
     writes.sort_unstable_by(|a, b| a.write.name_hash.cmp(&b.write.name_hash));
     let (writes, values): (Vec<_>, Vec<_>) = writes
         .into_iter()
@@ -224,7 +280,11 @@ pub fn transaction(mut writes: Vec<Prepared>) -> Draft {
         subject: root.clone(),
         nonce: [0; 16],
         not_after_ms: 0,
-        body: canonical::encode(&v1::Transaction { root, writes }),
+        body: canonical::encode(&v1::Transaction {
+            root,
+            writes,
+            conditions,
+        }),
         values,
     }
 }

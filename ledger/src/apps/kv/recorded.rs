@@ -22,6 +22,8 @@ pub struct RecordedWrite {
     pub position: Option<u16>,
     /// Whether everybody may read the value.
     pub is_public: bool,
+    /// Whether the write deletes the name. Its content then has no value, and may have a reason.
+    pub is_deletion: bool,
     /// The name and the value. `None`: they are withheld, erased or were not requested. In a rejected entry, they can
     /// also be malformed, or belong to another name hash.
     pub content: Option<v1::NamedValue>,
@@ -67,6 +69,7 @@ pub fn writes(
                 version: content.as_ref().map(|content| content.version),
                 position: None,
                 is_public: envelope.visibility() == Visibility::Public,
+                is_deletion: false,
                 content,
             }])
         }
@@ -76,6 +79,7 @@ pub fn writes(
                 version: Some(write.version),
                 position: Some(position),
                 is_public: !write.restricted,
+                is_deletion: write.deleted,
                 content: values.get(usize::from(position)).and_then(decode),
             };
             Some(

@@ -14,7 +14,7 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use cairn_proto::schema::Described as _;
-use cairn_proto::v1::{self, RejectReason};
+use cairn_proto::v1::{self, EntryKind, RejectReason};
 
 use crate::apps::health_codes::code;
 use crate::apps::lottery;
@@ -32,7 +32,7 @@ use crate::hash::Hash;
 use crate::runtime::ctx::{Ctx, EmptyCaches};
 use crate::runtime::rejection::Decided;
 use crate::runtime::rule::{self, AuthenticatedEntry};
-use crate::runtime::{allowance, idempotency, signers};
+use crate::runtime::{allowance, author_log, idempotency, signers};
 
 pub use crate::runtime::ctx::RuleCaches;
 pub use crate::runtime::ctx::{Awaited, Caches};
@@ -224,6 +224,7 @@ pub fn apply(
     let proposed = &proposal.fields;
     let timestamp_ms = parent.header.timestamp_ms.max(proposed.timestamp_ms);
     ctx.timestamp_ms = timestamp_ms;
+    author_log::begin(&mut ctx, &parent.header);
     code::rewrite::advance(&mut ctx, &parent.header)?;
     lottery::rules::list_earlier(&mut ctx, &parent.header)?;
 
@@ -593,8 +594,13 @@ impl Block {
     /// Whether the entry is well-formed in this edition, and was not recorded before.
     fn is_acceptable(&self, ctx: &Ctx<'_, '_>, entry: &Admitted) -> bool {
         // To programs that know only this edition of the rules, an envelope with a later kind is malformed.
-        let envelope = v1::Envelope::schema();
-        canonical::check_in(ctx.edition.number(), envelope, &entry.signed.envelope).is_ok()
+        let edition = ctx.edition.number();
+        let is_known = |schema, bytes| canonical::check_in(edition, schema, bytes).is_ok();
+        // They decode the body of a transaction at admission, so the same holds for a later field in that body.
+        let may_have_later_body =
+            edition < NEWEST_RULES && entry.envelope.kind() == EntryKind::Transaction;
+        is_known(v1::Envelope::schema(), &entry.signed.envelope)
+            && (!may_have_later_body || is_known(v1::Transaction::schema(), entry.body()))
             && !self.recorded.contains(&entry.id)
     }
 
@@ -636,11 +642,9 @@ impl Block {
                 let record = [&place[..], self.parent_hash.as_bytes()].concat();
                 ctx.state.put(key, record);
                 let (envelope, signatures) = (&entry.signed.envelope, &entry.signed.signatures);
-                self.leaves.push(log::entry_leaf_hash(
-                    &self.parent_hash,
-                    envelope,
-                    signatures,
-                ));
+                let leaf_hash = log::entry_leaf_hash(&self.parent_hash, envelope, signatures);
+                author_log::add_entry(ctx, &signed, &leaf_hash)?;
+                self.leaves.push(leaf_hash);
                 self.next_leaf += 1;
                 v1::Outcome {
                     entry_id: entry.id.to_bytes(),

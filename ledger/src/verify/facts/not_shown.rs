@@ -126,7 +126,10 @@ pub fn of_code_history() -> Vec<NotShown> {
 
 /// What the proof of the values under a name does not show.
 pub fn of_name(name: &VerifiedName) -> Vec<NotShown> {
-    let lacks_value = name.versions.iter().any(|it| it.content.value().is_none());
+    let lacks_value = name
+        .versions
+        .iter()
+        .any(|version| version.content.is_withheld() || version.content.erased_by().is_some());
     let earlier = (!name.has_all_versions()).then_some(NotShown::EarlierVersions);
     and(lacks_value
         .then_some(NotShown::Value)

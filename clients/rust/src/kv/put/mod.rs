@@ -47,6 +47,18 @@ impl PutOptions<'_> {
     }
 }
 
+/// The options of [`delete`].
+#[derive(Debug, Clone, Copy, Default)]
+#[non_exhaustive]
+pub struct DeleteOptions<'a> {
+    /// Why the name is deleted, in at most 1,000 bytes. The reason is as public as the value that is deleted.
+    pub reason: &'a str,
+    /// The version that has to be the latest one.
+    pub if_version: Option<u64>,
+    /// See [`PutOptions::idempotency_key`].
+    pub idempotency_key: Option<&'a str>,
+}
+
 /// Writes a value to a name in the register of the author that signs with `key`, and waits until the write is
 /// certified.
 ///
@@ -81,6 +93,27 @@ pub async fn put_with(
     Ok(into_written(report).swap_remove(0))
 }
 
+/// Deletes a name with a new version, and waits until that is certified. Earlier versions stay. Requires edition 11.
+///
+/// Without `if_version`, nothing is recorded if the name is deleted already. The call fails with `NAME_ABSENT` if the
+/// name was never written, and with `VERSION_CONFLICT` or `APPROVAL_MISSING` as [`put`] does.
+pub async fn delete(
+    session: &Session,
+    name: &str,
+    key: &dyn Signer,
+    options: DeleteOptions<'_>,
+) -> Result<Written, Failure> {
+    let reason = options.reason.to_owned();
+    let deletion = Write::deletion(name.to_owned(), reason, options.if_version);
+    let options = PutOptions {
+        idempotency_key: options.idempotency_key,
+        ..PutOptions::default()
+    };
+    let options = options.for_call(Mode::Single, Goal::Record);
+    let report = run(session, &[deletion], key, options, &()).await?;
+    Ok(into_written(report).swap_remove(0))
+}
+
 /// Writes many different names. The call is not atomic: if some names conflict, the other values are still recorded.
 ///
 /// A name that already has its value gets no new version, even with `if_version`. An outdated `if_version` is a
@@ -99,12 +132,15 @@ pub async fn put_all(
 
 /// Writes up to 1,000 different names atomically, and waits until the transaction is certified. Requires edition 10.
 ///
+/// The rows are [`Put`]s, or [`Write`]s. From edition 11, a row can also be a [deletion](Write::deletion) or a
+/// [condition](Write::condition). The result has one item for each row that is not a condition.
+///
 /// If the latest version of any name differs from that write's `if_version`, nothing is written, and the call fails
 /// with `VERSION_CONFLICT`. [`Failure::conflicting_names`] then lists all such names. The call does not retry after a
 /// conflict, because rejected transactions use up the author's quota. The other failures are the same as for [`put`].
 pub async fn transaction(
     session: &Session,
-    puts: &[Put],
+    puts: &[impl Clone + Into<Write>],
     key: &dyn Signer,
     options: PutOptions<'_>,
 ) -> Result<Vec<Written>, Failure> {
@@ -116,7 +152,7 @@ pub async fn transaction(
 /// [`inbox::send`](crate::inbox::send) can deliver. Returns `None` if the transaction needs no entry.
 pub async fn draft_transaction(
     session: &Session,
-    puts: &[Put],
+    puts: &[impl Clone + Into<Write>],
     key: &dyn Signer,
     options: PutOptions<'_>,
 ) -> Result<Option<v1::SignedEntry>, Failure> {
@@ -126,12 +162,12 @@ pub async fn draft_transaction(
 
 async fn run(
     session: &Session,
-    puts: &[Put],
+    puts: &[impl Clone + Into<Write>],
     key: &dyn Signer,
     options: Options,
     progress: &dyn Progress,
 ) -> Result<Report, Failure> {
-    let writes = Vec::from_iter(puts.iter().cloned().map(Write::from));
+    let writes = Vec::from_iter(puts.iter().cloned().map(Into::<Write>::into));
     let call = Call {
         progress,
         ..Call::new(session, key)

@@ -203,7 +203,7 @@ fn the_writes_that_fit_leave_room_for_an_approval() {
             let text = "v".repeat(length);
             let row = |n: usize| public_row(&format!("name {n}"), u64::MAX, &text);
             let mut writes = prepared(&ledger, LAB, &Vec::from_iter((0..=MAX_WRITES).map(row)));
-            let count = fitting(&ledger.chain, &writes);
+            let count = fitting(&ledger.chain, &writes, 0);
             let next_len = writes[count].encoded_len();
             writes.truncate(count);
             let draft = Draft {

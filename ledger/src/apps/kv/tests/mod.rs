@@ -1,11 +1,14 @@
-//! The rule and the proofs of a `NAMED_VALUE`, and `ledger/vectors/kv-8.json`. The other modules test edition 10, on
-//! the ledger of `scene`.
+//! The rule and the proofs of a `NAMED_VALUE`, and `ledger/vectors/kv-8.json`. The other modules test editions 10
+//! and 11, with the helpers of `scene`.
 #![allow(clippy::unwrap_used)]
 
 mod admission;
 mod approvers;
+mod author_logs;
+mod deletions;
 mod erasure;
 mod index;
+mod past_values;
 mod proofs;
 mod salts;
 mod scene;

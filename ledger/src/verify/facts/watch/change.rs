@@ -21,6 +21,15 @@ pub struct Change {
     pub rests_on: RestsOn,
     /// The institutions whose indexes were used since then.
     pub indexes: Vec<String>,
+    /// The leaf from which the author's log proves that no change is missing. `None` before edition 11.
+    pub proven_from_leaf: Option<u64>,
+}
+
+impl Change {
+    /// Says why no change is missing.
+    pub fn completeness(&self) -> String {
+        (self.rests_on).completeness("change", &self.indexes, self.proven_from_leaf)
+    }
 }
 
 /// What happened to a register.
@@ -77,7 +86,7 @@ impl Event {
 pub struct ChangedVersion {
     /// The hash of the author's id and the name.
     pub name_hash: Hash,
-    /// The name, if the value is present.
+    /// The name, unless it is withheld or erased.
     pub name: Option<String>,
     /// The number of the version. A `NAMED_VALUE` shows it only with its value.
     pub version: Option<u64>,

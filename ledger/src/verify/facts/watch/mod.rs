@@ -6,11 +6,15 @@
 //! The follower reads in rounds. Each round begins with a checkpoint that is proven to extend the one before, and ends
 //! with that checkpoint's log. The caller checks the checkpoint's age, or a stale node would look like an idle register.
 //!
+//! From edition 11, the map lists the entries to read, and `logs` finds them there. Earlier entries come from the
+//! members' indexes, or from the whole log.
+//!
 //! `reader` decides what an entry means, `change` has the results, and `cursor` has the position and the text form of
 //! a position.
 
 mod change;
 mod cursor;
+mod logs;
 mod reader;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -24,11 +28,14 @@ use super::RestsOn;
 use crate::apps::kv::recorded;
 use crate::data::checkpoint::CertifiedCheckpoint;
 use crate::data::log::{self, TreeId};
+use crate::edition::AUTHOR_LOGS;
 use crate::engine::index::PAGE;
 use crate::engine::own_values::Location;
 use crate::hash::Hash;
+use crate::runtime::author_log::{self, NOTICES_OF_REGISTERS};
 use crate::verify::{VerifiedEntry, VerifiedValue};
 use cursor::Cursor;
+use logs::Logs;
 use reader::{Fetched, Reader, Stop};
 
 /// While nothing changes, [`Event::Current`] is repeated at this interval, so that a program can advance its cursor.
@@ -63,6 +70,7 @@ pub struct Follower {
     scope: Hash,
     cursor: Cursor,
     reader: Reader,
+    logs: Logs,
     /// The next leaf to read. It is before the cursor while earlier versions are read again for an erasure.
     position: u64,
     round: Option<Round>,
@@ -104,6 +112,7 @@ impl Follower {
             scope,
             cursor,
             reader,
+            logs: Logs::new(author),
             position: cursor.next_leaf,
             round: None,
             rests_on: RestsOn::Log,
@@ -115,6 +124,12 @@ impl Follower {
     /// The checkpoint of the present round.
     pub fn checkpoint(&self) -> Option<&CertifiedCheckpoint> {
         self.round.as_ref().map(|round| &round.checkpoint)
+    }
+
+    /// The leaf up to which the present round needs the indexes or the whole log.
+    pub fn unproven_end(&self) -> u64 {
+        let tree_size = self.cursor.tree_size;
+        self.logs.start_leaf.unwrap_or(tree_size).min(tree_size)
     }
 
     /// Drops what was fetched and not read yet. The next step begins a new round at the same position.
@@ -168,6 +183,7 @@ impl Follower {
         path: &[Bytes],
     ) -> Result<(), WatchError> {
         self.check_history(&checkpoint, path)?;
+        self.logs.forget_last_pages();
         self.cursor.tree_size = checkpoint.header().tree_size;
         self.cursor.timestamp_ms = checkpoint.header().timestamp_ms;
         self.cursor.log_root = *checkpoint.log_root();
@@ -183,12 +199,13 @@ impl Follower {
     /// Adds the leaves of each verified response to the two searches. `institutions` has, for each search, the
     /// different institutions that responded: one at least.
     pub fn add_leaves(&mut self, responses: &[Vec<u64>], institutions: &[Vec<String>; 2]) {
+        let unproven_end = self.unproven_end();
         let Some(round) = &mut self.round else {
             return;
         };
         let full_pages = responses.iter().filter_map(|leaves| leaves.get(PAGE - 1));
         let end = full_pages.min().map(|last| last + 1);
-        round.searched_to = end.unwrap_or(self.cursor.tree_size);
+        round.searched_to = end.unwrap_or(unproven_end).min(unproven_end);
         let searched = self.position..round.searched_to;
         let leaves = responses.iter().flatten().copied();
         let leaves = BTreeSet::from_iter(leaves.filter(|leaf| searched.contains(leaf)));
@@ -251,6 +268,10 @@ impl Follower {
         if value.checkpoint.header().tree_size < self.cursor.tree_size {
             return Err(WatchError::Behind(self.cursor.tree_size));
         }
+        if key.0 == author_log::NAMESPACE {
+            let behind = WatchError::Behind(self.cursor.tree_size);
+            return self.logs.add(&value).map_err(|_| behind);
+        }
         self.reader.add_proven(key, value.value);
         Ok(())
     }
@@ -288,10 +309,19 @@ impl Follower {
                 let latest_as_of_ms = round.checkpoint.latest_as_of_ms();
                 self.reader.forget_proven();
                 self.advance(searched_to);
-                if searched_to < self.cursor.tree_size {
+                if AUTHOR_LOGS.is_in(edition) && self.logs.start_leaf.is_none() {
+                    return Ok(Step::Map(vec![Logs::start_key()]));
+                }
+                if searched_to >= self.cursor.tree_size {
+                    return Ok(self.end_round(latest_as_of_ms));
+                }
+                if searched_to < self.unproven_end() {
                     return Ok(Step::Search(self.searches(edition)));
                 }
-                return Ok(self.end_round(latest_as_of_ms));
+                match self.search_logs() {
+                    Ok(()) => continue,
+                    Err(keys) => return Ok(Step::Map(keys)),
+                }
             };
             let leaf = entry.verified.leaf_index;
             let entry_id = entry.verified.id;
@@ -335,6 +365,16 @@ impl Follower {
         }
     }
 
+    /// Adds the next leaves from the author's log and the notices. An error has the keys to prove first.
+    fn search_logs(&mut self) -> Result<(), Vec<MapKey>> {
+        let (leaves, searched_to) = self.logs.find(self.position..self.cursor.tree_size)?;
+        if let Some(round) = &mut self.round {
+            round.leaves = leaves;
+            round.searched_to = searched_to;
+        }
+        Ok(())
+    }
+
     /// The author's writes, and the entries of others that can concern its register.
     fn searches(&self, edition: u32) -> [v1::ListLeavesRequest; 2] {
         let search = |kinds: &[EntryKind], signers| v1::ListLeavesRequest {
@@ -344,15 +384,10 @@ impl Follower {
             start_leaf: self.position,
             tree_size: self.cursor.tree_size,
         };
-        let of_others = [
-            EntryKind::AuthorRekey,
-            EntryKind::AuthorRevoke,
-            EntryKind::BodyErasure,
-        ];
         let author = self.reader.author.to_bytes();
         [
             search(recorded::kinds_in(edition), vec![author]),
-            search(&of_others, Vec::new()),
+            search(&NOTICES_OF_REGISTERS, Vec::new()),
         ]
     }
 
@@ -386,6 +421,7 @@ impl Follower {
             cursor: self.cursor.encode(&self.scope),
             rests_on: self.rests_on,
             indexes: self.indexes.iter().cloned().collect(),
+            proven_from_leaf: self.logs.start_leaf,
         })
     }
 }

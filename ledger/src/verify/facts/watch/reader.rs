@@ -102,6 +102,7 @@ struct Restricted {
     leaf_index: u64,
     entry_id: Hash,
     position: Option<u16>,
+    is_deletion: bool,
 }
 
 impl Restricted {
@@ -112,6 +113,7 @@ impl Restricted {
             leaf_index: entry.leaf_index,
             entry_id: entry.id,
             position: write.position,
+            is_deletion: write.is_deletion,
         }
     }
 
@@ -137,7 +139,7 @@ impl Restricted {
             entry_id: self.entry_id,
             position: self.position,
             is_public: false,
-            content: Content::Erased(erasure_leaf),
+            content: Content::missing(Some(erasure_leaf), self.is_deletion),
         }
     }
 }
@@ -298,11 +300,11 @@ impl Reader {
         for write in &writes {
             let content = match &write.content {
                 Some(content) if !content.name.starts_with(&self.prefix) => continue,
-                Some(content) => Content::Present(content.value.clone()),
+                Some(content) => Content::shown(content, write.is_deletion),
                 None if may_be_erased(write) => {
                     self.missing_value(&Restricted::new(verified, write))?
                 }
-                None => Content::Withheld,
+                None => Content::missing(None, write.is_deletion),
             };
             versions.push(ChangedVersion {
                 name_hash: write.name_hash,
@@ -332,9 +334,8 @@ impl Reader {
     fn missing_value(&self, version: &Restricted) -> Result<Content, WatchError> {
         let of_kind = self.erased_kind().filter(|kind| covers(kind, version));
         match (self.named_by(version)).or(of_kind.map(|kind| kind.leaf_index)) {
-            Some(erasure_leaf) => Ok(Content::Erased(erasure_leaf)),
             None if self.reads_own => Err(WatchError::Withheld(version.leaf_index)),
-            None => Ok(Content::Withheld),
+            erased_by => Ok(Content::missing(erased_by, version.is_deletion)),
         }
     }
 

@@ -35,7 +35,7 @@ pub struct Args {
     /// Write the QR code to this SVG file
     #[arg(long, value_name = "FILE")]
     svg: Option<PathBuf>,
-    /// Create the link even if the name has no value yet, for example to print a paper document in advance
+    /// Create the link even if the name has no value, for example to print a paper document in advance
     #[arg(long)]
     allow_absent: bool,
 }
@@ -57,6 +57,14 @@ impl Args {
             return Err(Failure::needs(
                 Intent::AbsentName,
                 format!("{absence}, and the link would prove that"),
+            ));
+        }
+        let deletion = name.latest().filter(|latest| latest.content.is_deleted());
+        if let Some(deletion) = deletion.filter(|_| !self.allow_absent) {
+            let deletion = versions::deletion(&name, deletion);
+            return Err(Failure::needs(
+                Intent::AbsentName,
+                format!("{deletion}; the link would prove that"),
             ));
         }
         if name.author_revoked {

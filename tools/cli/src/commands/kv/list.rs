@@ -30,11 +30,16 @@ pub struct Args {
     /// List only names that start with this prefix
     #[arg(long, value_name = "TEXT")]
     prefix: Option<String>,
-    /// Read the whole log, which proves that no name is missing, instead of relying on the nodes' indexes
+    /// Take the names with the prefix from one node's index, which is quick in a large register. The list then
+    /// has only public values, and the node could omit a name unnoticed
+    #[arg(long, requires = "prefix", conflicts_with_all = ["no_index", "read_own", "restricted_out"])]
+    allow_incomplete: bool,
+    /// Read the whole log instead of the nodes' indexes. That proves that no name is missing, also from before
+    /// edition 11
     #[arg(long)]
     no_index: bool,
-    /// If the index of only one institution responds, rely on that index instead of reading the log. That
-    /// institution could omit a name unnoticed
+    /// For the names from before edition 11: if the index of only one institution responds, rely on that index
+    /// instead of reading the log. That institution could omit a name unnoticed
     #[arg(long)]
     trust_one_index: bool,
     /// Write the public values to this CSV file. Pass - to write to standard output
@@ -116,6 +121,7 @@ impl Args {
         let key = self.whose.own_key()?;
         let mut options = ListOptions::default();
         options.prefix = self.prefix.as_deref().unwrap_or_default();
+        options.allow_incomplete = self.allow_incomplete;
         options.without_index = self.no_index;
         options.trust_one_index = self.trust_one_index;
         options.allow_revoked = self.whose.allow_revoked;
@@ -152,10 +158,12 @@ impl Args {
                 format!("{any_prefix}: their author can use --read-own and --restricted-out"),
             ),
             ("erased", listing.erased, any_prefix.to_owned()),
+            ("deleted", listing.deleted, any_prefix.to_owned()),
         ] {
             lines.extend((names > 0).then(|| line(what, many(names, "name") + &remark)));
         }
         let remedy = match listing.rests_on {
+            RestsOn::OneIndex if listing.is_public_only => "",
             RestsOn::OneIndex => "; add a node of another institution to --node, or add --no-index",
             _ => "",
         };

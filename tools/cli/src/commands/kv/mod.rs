@@ -1,8 +1,9 @@
 //! `cairn kv`: commands for a register, which is one author's key-value store.
 //!
-//! `put` writes values, `read` reads and verifies values, `list` lists the current values, and
+//! `put` writes values, `delete` deletes names, and `writing` has what those two share. `read` reads and verifies values, `list` lists the current values, and
 //! `watch` follows changes.
 
+mod delete;
 mod link;
 mod list;
 mod outcomes;
@@ -10,6 +11,9 @@ mod put;
 mod read;
 mod watch;
 pub mod whose;
+mod writing;
+
+pub use read::deleted;
 
 use clap::Subcommand;
 
@@ -43,19 +47,34 @@ writing. The values are recorded when the approver signs the draft.
 Examples:
   cairn kv put licence/17 valid --public --key office.key
   cairn kv put licence/17 suspended --if-version 1 --public --key office.key
+  cairn kv put licence/18 valid --delete licence/17 --require holder/9=3 --public --key office.key
   cairn kv put batch/2041 --file result.json --restricted --key laboratory.key
   cairn kv put --from licences.csv --public --key office.key --dry-run
   cairn kv put --from transfer.csv --atomic --public --key office.key
   cairn kv put --from february.xlsx --previous january.xlsx --name-column \"Licence no.\" \\
     --value-column Status --value-column Expires --public --key office.key")]
     Put(Box<put::Args>),
-    /// Read the latest value of a name with a proof, or prove that the name has no value (exit code 3)
+    /// Delete a name in your own register
+    #[command(after_help = "\
+A deletion is a signed version of the name, and erases nothing: the earlier values stay in the
+history. Everybody can see that a name was deleted, and when. The name and the reason are restricted
+if the deleted value was.
+
+If the name is deleted already, the command records nothing. If the name was never written, the
+command fails with NAME_ABSENT. Timeouts and approvers work as for cairn kv put.
+
+Examples:
+  cairn kv delete licence/17 --reason \"surrendered by the holder\" --key office.key
+  cairn kv delete licence/17 --if-version 2 --key office.key")]
+    Delete(delete::Args),
+    /// Read the latest or a past value of a name with a proof, or prove that the name has no value (exit code 3)
     #[command(after_help = "\
 An author can read its own restricted values with --read-own. Auditors can read restricted values on
 a node's auditor listener. Everyone else gets a proof that the value is withheld or erased.
 
 Examples:
   cairn kv get licence/17 --author \"Licensing Office\" --out latest.proof
+  cairn kv get licence/17 --author \"Licensing Office\" --at 2026-06-01T14:30+08:00 --out june.proof
   cairn kv get batch/2041 --read-own --key laboratory.key --value-out result.json")]
     Get(read::Get),
     /// Show all versions of a name, with a proof that no version is missing
@@ -100,6 +119,7 @@ Example:
 pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
     match command {
         Command::Put(args) => args.run(global).await,
+        Command::Delete(args) => args.run(global).await,
         Command::Get(get) => get.run(global).await,
         Command::History(name) => name.history(global).await,
         Command::List(args) => args.run(global).await,

@@ -1,7 +1,7 @@
-//! Shows what `cairn kv put` has done with each value, or would do.
+//! Shows what `cairn kv put` or `cairn kv delete` has done with each row, or would do.
 
 use bytes::Bytes;
-use cairn_client::kv::{self, Basis, Content, Listing, Outcome, Report, Row, Write};
+use cairn_client::kv::{self, Action, Basis, Content, Listing, Outcome, Report, Row, Write};
 use cairn_client::submit::reject_reason;
 use cairn_ledger::encoding::visible;
 use cairn_ledger::hash::Hash;
@@ -16,11 +16,13 @@ use crate::output::{self, count, line, many};
 use crate::versions;
 
 /// Each outcome, and how many of its rows a table names. A few new ones show whether the columns are right.
-const OUTCOMES: [(Outcome, usize); 11] = [
+const OUTCOMES: [(Outcome, usize); 14] = [
     (Outcome::New, 5),
     (Outcome::Changed, MAX_NAMED),
     (Outcome::Rewritten, MAX_NAMED),
+    (Outcome::Deleted, MAX_NAMED),
     (Outcome::Unchanged, 0),
+    (Outcome::Checked, 0),
     (Outcome::Repeated, 0),
     (Outcome::Superseded, MAX_NAMED),
     (Outcome::Erased, MAX_NAMED),
@@ -28,6 +30,7 @@ const OUTCOMES: [(Outcome, usize); 11] = [
     (Outcome::Conflicting, MAX_NAMED),
     (Outcome::Restricted, MAX_NAMED),
     (Outcome::Confusable, MAX_NAMED),
+    (Outcome::Absent, MAX_NAMED),
 ];
 const MAX_NAMED: usize = 50;
 
@@ -179,7 +182,14 @@ impl<'a> Outcomes<'a> {
         let Some(written) = &row.written else {
             return;
         };
+        let is_deletion = write.action != Action::Put;
         let (outcome, remark) = match row.decision.outcome {
+            Outcome::Deleted => ("deleted", ""),
+            Outcome::Repeated if is_deletion && written.is_replaced => (
+                "deleted before",
+                ", and the name has been created again since",
+            ),
+            Outcome::Unchanged | Outcome::Repeated if is_deletion => ("deleted before", ""),
             Outcome::Erased => ("not recorded", ", which is erased"),
             Outcome::Repeated if written.is_replaced => {
                 ("recorded before", ", which has been replaced since")
@@ -257,7 +267,8 @@ impl<'a> Outcomes<'a> {
         if self.is_dry_run {
             let old = old_content(write, row);
             let old_value = old.as_ref().and_then(Content::value);
-            view["text"] = str::from_utf8(&write.put.value).ok().into();
+            let text = str::from_utf8(&write.put.value).ok();
+            view["text"] = text.filter(|_| write.action == Action::Put).into();
             view["old_state"] = old.as_ref().map_or("absent", Content::key).into();
             view["old_text"] = old_value
                 .and_then(|value| str::from_utf8(value).ok())
@@ -317,7 +328,8 @@ impl<'a> Outcomes<'a> {
         if let Some(gone) = &self.gone {
             if let Some(names) = gone.names() {
                 let named = names.iter().take(MAX_NAMED).map(|name| quoted(name));
-                let advice = "; each name keeps its value until you put a new value";
+                let advice =
+                    "; each name keeps its value until you put a new value, or delete the name";
                 let advice = if names.is_empty() { "" } else { advice };
                 lines.push(line(
                     "not in the list",
@@ -335,6 +347,12 @@ impl<'a> Outcomes<'a> {
         let what = remark.unwrap_or_else(|| quoted(&write.put.name));
         if !self.is_dry_run {
             return what;
+        }
+        if write.action != Action::Put {
+            return match &row.latest {
+                Some(latest) => format!("{what}: {}", versions::value(latest)),
+                None => what,
+            };
         }
         let new = &write.put.value;
         let values = match old_content(write, row) {

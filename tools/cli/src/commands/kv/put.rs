@@ -7,26 +7,25 @@ use std::path::{Path, PathBuf};
 use cairn_client::cause_key::OLD_ANSWER;
 use cairn_client::file::FileKind;
 use cairn_client::file::text_file::Flaw;
-use cairn_client::kv::{self, Call, CallOptions, Goal, ListOptions, Mode, Put, Report, Row, Write};
-use cairn_client::session::{self, Session};
-use cairn_client::submit::entry_id;
-use cairn_client::{authors, inbox, key_file};
+use cairn_client::key_file;
+use cairn_client::kv::{self, Action, CallOptions, ListOptions, Mode, Put, Row, Write};
+use cairn_client::session::Session;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_lists::{scanner, table};
 use cairn_office::code::codes_file;
-use cairn_office::kv::approval::Delivery;
 use cairn_office::kv::{Headings, JOIN_COLUMNS, List, Previous};
 use cairn_office::lottery::files::receipt_file::ReceiptFile;
 use cairn_office::lottery::files::receipts;
 use clap::ArgGroup;
 
-use super::outcomes::{Gone, Outcomes, Run, Sent};
+use super::outcomes::{Gone, Outcomes};
+use super::writing::Writing;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::list::{Workbook, with_sheet_flag};
 use crate::output::{self, many};
-use crate::progress::{self, Bar};
+use crate::progress;
 
 /// `cairn kv put`
 #[derive(Debug, clap::Args)]
@@ -62,17 +61,14 @@ pub struct Args {
     /// succeeds only if it writes the next version itself, even if the name already has this value
     #[arg(long, value_name = "N", conflicts_with = "from")]
     if_version: Option<u64>,
-    /// Any text that identifies this request, such as an order number. If you repeat the command with the same
-    /// text, it reports what the first command has recorded, and writes nothing twice. The text can be guessed,
-    /// so keep personal data out of it
-    #[arg(long, value_name = "TEXT")]
-    idempotency_key: Option<String>,
-    /// Your author key file
-    #[arg(long, value_name = "FILE")]
-    key: PathBuf,
-    /// Show what would change, without writing anything. The exit code is the same as for a real run
-    #[arg(long)]
-    dry_run: bool,
+    /// Also delete this name, in the same transaction. You can repeat the flag
+    #[arg(long, value_name = "NAME")]
+    delete: Vec<String>,
+    /// Why the names of --delete are deleted. The reason is as public as each value that you delete
+    #[arg(long, value_name = "TEXT", requires = "delete")]
+    reason: Option<String>,
+    #[command(flatten)]
+    writing: Writing,
     /// Write the list in one transaction, so that either all changed rows are written or none. At most 1,000
     /// rows can change
     #[arg(long, conflicts_with = "name")]
@@ -99,23 +95,16 @@ pub struct Args {
     #[arg(long, value_name = "NAME", requires = "previous")]
     previous_sheet: Option<String>,
     /// Let rows without if_version or listed_version replace any value, even a value that is newer than the
-    /// list
+    /// list. A deleted name stays deleted
     #[arg(long, conflicts_with_all = ["name", "previous"])]
     overwrite: bool,
     /// Create a name even if it looks like an existing name, for example one that differs only in the kind of
     /// space
     #[arg(long)]
     allow_confusable: bool,
-    /// Create a restricted name even if it contains an identity number, a mobile number or an email address.
-    /// Anybody can test a guess of a name, even after an erasure
-    #[arg(long)]
-    allow_guessable: bool,
     /// Write restricted values even if the ledger has no granters and therefore can never erase the values
     #[arg(long)]
     allow_unerasable: bool,
-    /// Send values to your approver again, although the approver has refused them
-    #[arg(long)]
-    resend: bool,
     /// Comma-separated line numbers to skip, such as titles and totals
     #[arg(
         long,
@@ -131,23 +120,27 @@ pub struct Args {
 impl Args {
     /// Puts the values, or shows what that would do.
     pub async fn run(self, global: &Global) -> Result<(), Failure> {
-        let key = key_file::author(&self.key)?;
-        let (list, previous) = match &self.from {
+        if self.from.is_some() && !self.atomic && self.has_other_rows() {
+            let message = "--delete and --require need a transaction; add --atomic";
+            return Err(Failure::usage(message));
+        }
+        let dry_run = self.writing.dry_run;
+        let key = key_file::author(&self.writing.key)?;
+        let (mut list, previous) = match &self.from {
             Some(path) => self.lists(path)?,
             None => (self.single()?, None),
         };
         list.notes.iter().for_each(output::note);
-        if self.from.is_some() && !self.dry_run && !self.yes && output::is_interactive() {
+        if self.from.is_some() && !dry_run && !self.yes && output::is_interactive() {
             self.confirm(&list.writes)?;
         }
-        let connected = session::connect(&global.settings()?).await;
-        let session = match self.idempotency_key {
-            Some(_) => connected.map_err(Failure::in_repetition)?,
-            None => connected?,
-        };
-        let bar = progress::bar(global, list.writes.len() as u64, "values");
-        let decided = self.decide(&session, &list.writes, &key, &bar).await;
-        bar.finish();
+        self.add_other_rows(&mut list.writes)?;
+        let session = self.writing.connect(global).await?;
+        let options = self.options();
+        let call = self
+            .writing
+            .run(global, &session, &list.writes, &key, options, self.read_own);
+        let decided = call.await;
         let mut run = decided.map_err(|failure| {
             let lacks_version = self.from.is_none() && self.if_version.is_none();
             if lacks_version && failure.cause_key() == OLD_ANSWER {
@@ -158,7 +151,7 @@ impl Args {
         })?;
         let gone = match previous {
             Some(previous) => Some(Gone::Previous(unlisted(previous.names, &list))),
-            None if self.dry_run && self.from.is_some() => {
+            None if dry_run && self.from.is_some() => {
                 let own_key = self.read_own.then_some(&key as &dyn Signer);
                 let author = &run.report.author;
                 Some(gone_from_register(global, &session, author, own_key, &list).await)
@@ -167,8 +160,8 @@ impl Args {
         };
 
         let over_quota = run.over_quota.take();
-        let outcomes = Outcomes::new(&list, &run, gone, self.dry_run);
-        if self.from.is_some() {
+        let outcomes = Outcomes::new(&list, &run, gone, dry_run);
+        if self.from.is_some() || list.writes.len() > 1 {
             outcomes.print_list(global);
         } else {
             outcomes.print_single(global);
@@ -204,91 +197,32 @@ impl Args {
         }
     }
 
-    /// What becomes of each value.
-    async fn decide(
-        &self,
-        session: &Session,
-        writes: &[Write],
-        key: &dyn Signer,
-        bar: &Bar,
-    ) -> Result<Run, Failure> {
-        let call = Call {
-            session,
-            key,
-            reads_own: self.read_own,
-            progress: bar,
-        };
-        let report = call.run(writes, self.options()).await?;
-        let over_quota = if self.dry_run && !report.is_stopped {
-            kv::over_quota(session, &report).await?
-        } else {
-            None
-        };
-        Ok(Run {
-            sent: self.send_drafts(&call, writes, &report).await?,
-            report,
-            over_quota,
-        })
-    }
-
-    /// Sends the transactions for the planned rows to the author's approver, if the author has one. A dry run only
-    /// checks that they could be sent.
-    async fn send_drafts(
-        &self,
-        call: &Call<'_>,
-        writes: &[Write],
-        report: &Report,
-    ) -> Result<Option<Sent>, Failure> {
-        let Some(approver) = report.approver.filter(|_| !report.is_stopped) else {
-            return Ok(None);
-        };
-        let session = call.session;
-        let credential = inbox::sign_in(session, call.key)?;
-        if self.dry_run {
-            let options = CallOptions {
-                goal: Goal::Draft,
-                ..self.options()
-            };
-            let drafted = call.run(writes, options).await?;
-            let delivery =
-                Delivery::plan(session, &credential, writes, &drafted, self.resend).await?;
-            note_withdrawals(&delivery, "would be");
-            return Ok(None);
-        }
-        let delivery = Delivery::plan(session, &credential, writes, report, self.resend).await?;
-        delivery.send(session, &credential).await?;
-        note_withdrawals(&delivery, "is");
-        if delivery.waiting.is_empty() {
-            return Ok(None);
-        }
-        Ok(Some(Sent {
-            approver_name: authors::name(session, &approver.0).await?,
-            drafts: delivery.waiting,
-        }))
-    }
-
     fn options(&self) -> CallOptions {
-        let mode = if self.from.is_none() {
-            Mode::Single
-        } else if self.atomic {
+        let mode = if self.atomic || self.has_other_rows() {
             Mode::Transaction
-        } else {
+        } else if self.from.is_some() {
             Mode::List
-        };
-        let goal = if self.dry_run {
-            Goal::Plan
         } else {
-            Goal::RecordOrDraft
+            Mode::Single
         };
         CallOptions {
             mode,
-            goal,
-            idempotency_key: self.idempotency_key.clone(),
             allow_confusable: self.allow_confusable,
-            allow_guessable: self.allow_guessable,
             allow_unerasable: self.allow_unerasable,
-            may_skip_read: false,
+            ..self.writing.options()
         }
+    }
+
+    /// Whether the command has deletions or conditions beside its values.
+    fn has_other_rows(&self) -> bool {
+        !self.delete.is_empty() || self.writing.has_conditions()
+    }
+
+    fn add_other_rows(&self, writes: &mut Vec<Write>) -> Result<(), Failure> {
+        let reason = self.reason.clone().unwrap_or_default();
+        let deletion = |name: &String| Write::deletion(name.clone(), reason.clone(), None);
+        writes.extend(self.delete.iter().map(deletion));
+        self.writing.add_conditions(writes)
     }
 
     fn lists(&self, path: &Path) -> Result<(List, Option<Previous>), Failure> {
@@ -347,14 +281,6 @@ impl Args {
     }
 }
 
-fn note_withdrawals(delivery: &Delivery, verb: &str) {
-    for id in delivery.replaced.iter().map(entry_id) {
-        output::note(format_args!(
-            "note: your earlier draft {id} for the same names {verb} withdrawn"
-        ));
-    }
-}
-
 /// The content of a file, unless that is a key, or has applicants' receipts or issued health codes. The operators of
 /// all nodes can read even a restricted value.
 fn without_secret(path: &Path) -> Result<Vec<u8>, Failure> {
@@ -384,7 +310,8 @@ fn without_secret(path: &Path) -> Result<Vec<u8>, Failure> {
 
 /// Those of these names that the list lacks.
 fn unlisted(mut names: BTreeSet<String>, list: &List) -> Vec<String> {
-    for write in &list.writes {
+    let rows = list.writes.iter();
+    for write in rows.filter(|write| write.action != Action::Check) {
         names.remove(&write.put.name);
     }
     names.into_iter().collect()

@@ -29,11 +29,12 @@ pub struct Args {
     /// Exit after printing all changes up to now
     #[arg(long)]
     once: bool,
-    /// Read the whole log, which proves that no change is missing, instead of relying on the nodes' indexes
+    /// For the changes before edition 11, read the whole log instead of the nodes' indexes, which proves that
+    /// none is missing
     #[arg(long)]
     no_index: bool,
-    /// If the index of only one institution responds, rely on that index instead of reading the log. That
-    /// institution could omit a change unnoticed
+    /// For the changes before edition 11: if the index of only one institution responds, rely on that index
+    /// instead of reading the log. That institution could omit a change unnoticed
     #[arg(long)]
     trust_one_index: bool,
 }
@@ -90,7 +91,7 @@ fn text(change: &Change) -> String {
         Event::Current { latest_as_of_ms } => format!(
             "current as of {}; {}\n  to resume: --cursor {}",
             timestamp(*latest_as_of_ms),
-            change.rests_on.completeness("change", &change.indexes),
+            change.completeness(),
             change.cursor
         ),
     };

@@ -41,10 +41,7 @@ const NOT_WALKED: &[(&str, &str)] = &[
         "GetLotteryRecord",
         "clients assemble the same record from entries and proofs",
     ),
-    (
-        "GetPastValue",
-        "no job here asks for the past: see kv/",
-    ),
+    ("GetPastValue", "no job here asks for the past: see kv/"),
     (
         "GetStatus",
         "clients ask for the same proof with GetMapProof",
