@@ -105,7 +105,7 @@ export function registers(world) {
     assert.equal((await ledger.get(author, "licence", { at: new Date(1_000) })).value, null);
     assert.equal((await ledger.get(author, "licence", { at: Date.now() })).state, "deleted");
     await assert.rejects(ledger.get(author, "licence", { version: 3 }), { name: "NotFound", cause: "VERSION_NOT_FOUND" });
-    for (const options of [{ at: "yesterday" }, { at: null }, { at: Date.now() + 60_000 }, { at: 1, version: 1 }]) {
+    for (const options of [{ at: "yesterday" }, { at: null }, { at: Date.now() + 60_000 }, { at: Date.now() / 1_000 }, { at: 1, version: 1 }]) {
       await assert.rejects(ledger.get(author, "licence", options), Usage);
     }
     // The file shows nothing after its certificate, and without a time it has no answer.

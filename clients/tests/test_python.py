@@ -504,6 +504,7 @@ class Package(LedgerTest):
             "must be 0 or more": lambda: ledger.applicant(NOTHING, -1),
             "needs a time zone": lambda: ledger.get(NOTHING, "a", at=datetime.now()),
             "in milliseconds since 1970": lambda: ledger.get(NOTHING, "a", at=time.time()),
+            "looks like seconds": lambda: ledger.get(NOTHING, "a", at=int(time.time())),
             "either at or version": lambda: ledger.get(NOTHING, "a", at=1, version=1),
             "must be a list": lambda: ledger.get_many(NOTHING, "licence/1"),
             "this is no signed entry": lambda: cairn.Entry(b"{}"),

@@ -34,6 +34,7 @@ export function time(given: number = Date.now()): number {
 export function moment(what: string, given: Date | number): number {
   const ms = given instanceof Date ? given.getTime() : given;
   if (typeof ms !== "number" || !Number.isSafeInteger(Math.floor(ms)) || ms < 0) throw new Usage(`${what} must be a valid Date, or milliseconds since 1970`);
+  if (typeof given === "number" && given > 0 && given < 1e11) throw new Usage(`${what} must be milliseconds since 1970, and ${given} looks like seconds`);
   return Math.floor(ms);
 }
 

@@ -13,7 +13,7 @@ use cairn_ledger::apps::lottery::{
 use cairn_ledger::chain::Chain;
 use cairn_ledger::data::map;
 use cairn_ledger::data::records::{self, Bodies};
-use cairn_ledger::engine::index::PAGE;
+use cairn_ledger::engine::index::{PAGE, lottery_record};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::runtime::signers;
 use cairn_proto::v1;
@@ -49,7 +49,7 @@ pub fn get_lottery_record(
     let lottery = prove::lottery(view.state(), &id)?.ok_or_else(|| unknown(&id))?;
     let size = view.header().tree_size;
     let leaves = index.search(size, |index, _, _| {
-        index.find(&record::search(&id), request.start_leaf..size)
+        index.find(&lottery_record(&id), request.start_leaf..size)
     });
     let leaves = leaves.ok_or_else(index_not_ready)?;
 

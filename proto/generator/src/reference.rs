@@ -167,7 +167,9 @@ mod tests {
         let page = std::fs::read_to_string(crate::proto().join("..").join(API)).expect(API);
         for section in page.split("\n### ") {
             let method = section.lines().next().unwrap_or_default();
-            let has_both = !section.contains("Over HTTP: ") || section.contains("\ncurl ");
+            // curl cannot sign a request to the inbox.
+            let suits_curl = section.contains("Over HTTP: ") && !section.contains("/api/v1/inbox");
+            let has_both = !suits_curl || section.contains("\ncurl ");
             assert!(
                 !section.contains(NO_EXAMPLE) && has_both,
                 "proto/generator/examples.toml lacks an example of {method}"

@@ -53,11 +53,13 @@ def whole_number(what: str, number: int) -> int:
 
 
 def milliseconds(what: str, when: Time) -> int:
-    """Refuses a float, which is probably the seconds of `time.time()`, and would select a day in 1970."""
+    """Refuses floats and small numbers, which are probably seconds, and would select a day in 1970."""
     if isinstance(when, datetime):
         if when.utcoffset() is None:
             raise Usage(f"{what} needs a time zone")
         when = (when - datetime.fromtimestamp(0, timezone.utc)) // timedelta(milliseconds=1)
+    elif isinstance(when, int) and 0 < when < 10**11:
+        raise Usage(f"{what} must be milliseconds since 1970, and {when} looks like seconds")
     return whole_number(f"{what}, in milliseconds since 1970,", when)
 
 

@@ -10,11 +10,11 @@
 //! An index could not be proven, and a tree for each name would be a third kind of proof. The cost is a key for each
 //! version, and that a history is read from the latest version back.
 //!
-//! `rules` accepts or rejects writes. For clients, `decide` and `action` determine what a write does, `confusable` finds new
-//! names that look like existing names, `guessable` finds personal data in names, and `put` creates the entries. `recorded` reads the writes of an entry of
-//! either kind. `prove` creates the proofs, and [`crate::verify::kv`] verifies them. `past` proves past values.
+//! `rules` accepts or rejects writes. For clients, `decide` determines what a write does, `confusable` finds new names
+//! that look like existing names, `guessable` finds personal data in names, and `put` creates the entries. `recorded`
+//! reads the writes of an entry of either kind. `prove` creates the proofs, and [`crate::verify::kv`] verifies them.
+//! `past` proves past values.
 
-mod action;
 pub mod confusable;
 pub mod decide;
 pub mod guessable;

@@ -8,20 +8,7 @@ use cairn_proto::v1::{self, EntryKind};
 use super::attempt_key;
 use crate::data::disclosure::is_in_lottery_record;
 use crate::encoding::canonical;
-use crate::engine::kinds;
 use crate::hash::{self, Hash};
-
-/// A search of an index that finds at least the entries of the record.
-pub fn search(lottery_id: &Hash) -> v1::ListLeavesRequest {
-    let kinds = kinds::all()
-        .map(|row| row.kind)
-        .filter(|kind| is_in_lottery_record(*kind));
-    v1::ListLeavesRequest {
-        kinds: kinds.map(i32::from).collect(),
-        subject: lottery_id.to_bytes(),
-        ..Default::default()
-    }
-}
 
 /// The kind of an entry, if the entry belongs to the record. This is a fast check before verification. An entry that
 /// is wrongly skipped is reported as missing later.

@@ -22,6 +22,7 @@ use prost::Message as _;
 use super::kinds;
 use crate::apps::kv;
 use crate::crypto::ed25519;
+use crate::data::disclosure::is_in_lottery_record;
 use crate::data::log::{self, TreeId};
 use crate::data::state::{Overlay, StateError, StateRead, Writes};
 use crate::data::{map, records};
@@ -120,6 +121,17 @@ pub struct Index<'a> {
     pub indexed: u64,
     /// The state.
     pub state: &'a dyn StateRead,
+}
+
+/// A search that finds at least the entries of a [lottery's record](crate::apps::lottery::record).
+pub fn lottery_record(lottery_id: &Hash) -> v1::ListLeavesRequest {
+    let kinds = kinds::all().map(|row| row.kind);
+    let kinds = kinds.filter(|kind| is_in_lottery_record(*kind));
+    v1::ListLeavesRequest {
+        kinds: kinds.map(i32::from).collect(),
+        subject: lottery_id.to_bytes(),
+        ..Default::default()
+    }
 }
 
 impl Index<'_> {

@@ -39,6 +39,7 @@ const SEARCH: &[&str] = &[
 /// Command, key and condition. Each comment names the command for which older profiles have the key.
 const CONDITIONS: &[(&str, &str, Condition)] = &[
     // `trust export` and others. It would be overwritten.
+    ("audit authority", "out", Never),
     ("audit code", "out", Never),
     ("kv get", "out", Never),
     ("kv history", "out", Never),
@@ -61,7 +62,20 @@ const CONDITIONS: &[(&str, &str, Condition)] = &[
     ("kv watch", "once", Never),
     ("kv watch", "cursor", Never),
     // None. An idempotency key identifies one request.
+    ("kv delete", "idempotency-key", Never),
     ("kv put", "idempotency-key", Never),
+    // `code order` and others. They would change what is deleted, or publish the reason of another act.
+    ("kv delete", "dry-run", Never),
+    ("kv delete", "if-version", Never),
+    ("kv delete", "reason", Never),
+    ("kv delete", "require", Never),
+    ("kv put", "delete", Never),
+    ("kv put", "reason", Never),
+    ("kv put", "require", Never),
+    // `entry erase`. A past value would pass for the latest one.
+    ("kv get", "at", Never),
+    ("kv get", "version", Never),
+    ("proof verify", "at", Never),
     // None. The previous list is another one each time.
     ("kv put", "previous", Never),
     ("kv put", "previous-sheet", Never),
@@ -165,6 +179,7 @@ const INTENTS: &[&str] = &[
     "allow-absent",
     "allow-confusable",
     "allow-guessable",
+    "allow-incomplete",
     "allow-revoked",
     "allow-unerasable",
     "any-result",
@@ -237,6 +252,7 @@ const FILTERS: &[(&str, &[&str])] = &[
     ("kv watch", &["prefix"]),
     ("lottery results", &["attempt", "tier", "ranks"]),
     ("lottery sms", &["to"]),
+    ("proof get author-entries", &["since", "to", "through"]),
 ];
 
 /// The condition for a key in a command such as `entry list`, if there is one.

@@ -85,7 +85,7 @@ messages! {
     nothing_to_delete() "冲突：这个名称没有可以撤销的内容。" "Conflict: the name has no value to delete.";
     replaced_is_deletion(number) "第 {number} 版，它撤销了这个名称。这一项使名称重新有内容。" "Version {number}, which deleted the name. This write brings the name back.";
     condition_number(number) "前提条件 {number}" "Condition {number}";
-    hash_of_name() "名称的指纹" "Hash of the name";
+    hash_of_name() "名称的校验码" "Hash of the name";
     condition_requires() "要求" "Requires";
     requires_version(number) "最新的是第 {number} 版。" "The latest version is {number}.";
     requires_no_version() "这个名称从未登记过。" "The name was never written.";

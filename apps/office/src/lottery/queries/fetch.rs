@@ -14,6 +14,7 @@ use cairn_client::streams::Blocks;
 use cairn_client::{authors, entries, form, terms};
 use cairn_ledger::apps::lottery::record::{self, kind_of};
 use cairn_ledger::apps::lottery::{ATTEMPT_NAMESPACE, UNCERTIFIED_NAMESPACE, others};
+use cairn_ledger::engine::index::lottery_record;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify;
 use cairn_proto::v1;
@@ -67,7 +68,7 @@ async fn entries_of(
     lottery: &Proven,
     progress: &dyn Progress,
 ) -> Result<Vec<Placed>, Failure> {
-    let request = record::search(&lottery.id);
+    let request = lottery_record(&lottery.id);
     let mut search = IndexSearch::new(session, &lottery.checkpoint, request, RequiredAnswers::One);
     let mut found = match search.entries(true, progress).await {
         Some(entries) => entries

@@ -110,7 +110,7 @@ fn restricted_values_go_only_to_a_private_file_that_cannot_be_published() {
     let file = live.path("own.csv");
     has_all(
         &table(&live, &listing("--trust-one-index"), 0),
-        &["withheld", "erased", "\"valid\"", "--no-index"],
+        &["withheld", "erased", "\"valid\"", "it is proven"],
     );
     let (_, error) = printed(&live, &listing(&format!("--restricted-out {file}")), 1);
     has_all(&error, &["--read-own"]);

@@ -2,8 +2,8 @@
 
 use bytes::Bytes;
 
-use super::decide::{Basis, Decision, Latest, Outcome, Seen, Write};
-use super::{Prepared, Put, Writer, check_deletion, check_name};
+use super::{Basis, Decision, Latest, Outcome, Seen, Write};
+use crate::apps::kv::{Prepared, Put, Writer, check_deletion, check_name};
 use crate::encoding::visible;
 use crate::entry::NotSigned;
 

@@ -1,9 +1,13 @@
 //! Decides what a write does, from the proven latest version of its name. All clients ask [`Write::decide`].
+//!
+//! `action` has the rows that put no value: deletions and conditions.
+
+mod action;
 
 use bytes::Bytes;
 use cairn_proto::v1;
 
-pub use super::action::{Action, add_conditions};
+pub use self::action::{Action, add_conditions};
 use super::{Put, Writer, guessable};
 use crate::data::transaction::MAX_WRITES;
 use crate::encoding::visible;
@@ -174,7 +178,7 @@ impl Outcome {
         }
         if self == Outcome::Confusable {
             return format!(
-                "nothing was put: {named}; correct the spelling, or the register would have both names"
+                "nothing was put: {named}; correct the spelling, or the register's history would have both names"
             );
         }
         if self == Outcome::Absent {
@@ -405,7 +409,7 @@ impl Write {
         }
     }
 
-    pub(super) fn conflict(&self, remark: &str) -> Decision {
+    fn conflict(&self, remark: &str) -> Decision {
         Decision {
             outcome: Outcome::Conflicting,
             version: 0,
