@@ -214,7 +214,11 @@ fn an_entry_above_each_limit_is_refused() {
                 run.accepts(&put, repeat("a", limit.number));
                 run.refuses(&put, repeat("a", above))
             }
-            "writes in a transaction" => {
+            "reason for a deletion" => {
+                let reason = repeat("a", above);
+                run.refusal(&format!("kv delete a --key health.key --reason {reason}"))
+            }
+            "writes and conditions in a transaction" => {
                 let rows = String::from_iter((0..above).map(|name| format!("n{name},b\n")));
                 run.refuses(
                     &format!("{PUT_LIST} --atomic"),

@@ -57,6 +57,7 @@ pub const WRITING: &[&str] = &[
     "trust update",
     "evidence record",
     "kv put",
+    "kv delete",
     "author init",
     "author add",
     "author rotate",
