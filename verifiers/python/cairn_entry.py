@@ -106,6 +106,7 @@ def tell_batch(batch: Facts) -> Iterator[str]:
     yield f"These rows were drawn, by their serials and in this order: {', '.join(map(str, batch['serials']))}."
     yield "Batches, tiers and serials count from 0. The rows are winners, unless the lottery publishes all ranks."
     yield "The proof of the lottery shows which it does, and whether the attempt was voided later."
+    yield "A serial need not be the applicant's number. That proof also shows what to add to the serial."
 
 
 def tell_order(order: Facts) -> Iterator[str]:
