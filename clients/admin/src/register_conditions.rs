@@ -11,8 +11,6 @@ use cairn_ledger::encoding::visible;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, EntryKind};
 
-use crate::register_review::is_false_response;
-
 /// A version that a draft requires of a name which it does not write.
 #[derive(Debug, Clone)]
 pub struct Condition {
@@ -84,7 +82,7 @@ pub async fn with_status(
     let name_hashes = Vec::from_iter(conditions.iter().map(|condition| condition.name_hash));
     let versions = match kv::latest(session, &name_hashes).await {
         Ok((versions, _)) => versions,
-        Err(failure) if is_false_response(&failure) => return Err(failure),
+        Err(failure) if failure.is_false_response() => return Err(failure),
         Err(_) => return Ok(conditions),
     };
     let author = authors::of_key(session, &drafts::envelope(entry)?.author).await?;

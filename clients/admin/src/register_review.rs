@@ -5,7 +5,7 @@
 use std::fmt::Write as _;
 
 use cairn_client::drafts;
-use cairn_client::failure::{Failure, FailureKind};
+use cairn_client::failure::Failure;
 use cairn_client::kv::{self, ReadOptions, Version};
 use cairn_client::session::Session;
 use cairn_client::submit::{entry_id, reject_reason};
@@ -83,7 +83,7 @@ pub async fn with_replaced(
     let name_hashes = Vec::from_iter(writes.iter().map(|write| write.recorded.name_hash));
     let versions = match kv::latest(session, &name_hashes).await {
         Ok((versions, _)) => versions,
-        Err(failure) if is_false_response(&failure) => return Err(failure),
+        Err(failure) if failure.is_false_response() => return Err(failure),
         Err(_) => return Ok(writes),
     };
     let id = entry_id(entry);
@@ -195,14 +195,6 @@ pub async fn read_withheld(
         .buffer_unordered(IN_FLIGHT)
         .try_collect()
         .await
-}
-
-/// Whether a node was caught with a false response, which is never passed over.
-pub fn is_false_response(failure: &Failure) -> bool {
-    matches!(
-        failure.kind(),
-        FailureKind::InvalidProof | FailureKind::Fork
-    )
 }
 
 impl Replaces {

@@ -191,6 +191,11 @@ impl Failure {
         }
     }
 
+    /// Whether a node was caught with a false response, which a caller must not pass over.
+    pub fn is_false_response(&self) -> bool {
+        matches!(self.kind(), FailureKind::InvalidProof | FailureKind::Fork)
+    }
+
     /// Whether a retry of the same call may succeed, because the nodes did not respond or were behind.
     pub fn is_retryable(&self) -> bool {
         let is_temporary =

@@ -2,6 +2,7 @@
 
 use cairn_audit::values::ValuesNow;
 use cairn_client::age::is_old;
+use cairn_client::cause_key::VALUE_DELETED;
 use cairn_client::kv::{Content, DeletionReason, VerifiedName, Version};
 use cairn_client::system;
 use cairn_ledger::encoding::visible;
@@ -9,6 +10,7 @@ use cairn_ledger::verify::facts::{AUTHOR_REVOKED, ValueStatus};
 use cairn_ledger::verify::{Approver, VerifiedEntry};
 
 use crate::age;
+use crate::exit::Failure;
 use crate::output::{count, ledger_time, line, many, timestamp};
 
 /// Tables show so many characters of a value.
@@ -148,6 +150,11 @@ pub fn deletion(name: &VerifiedName, version: &Version) -> String {
         count(version.state.version),
         ledger_time(version.state.timestamp_ms)
     )
+}
+
+/// The failure for a name whose latest version is a deletion. Its exit code is that of an absent name.
+pub fn deleted(name: &VerifiedName, latest: &Version) -> Failure {
+    Failure::not_found(deletion(name, latest)).with_key(VALUE_DELETED)
 }
 
 /// Says how many versions there are.

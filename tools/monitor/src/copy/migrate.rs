@@ -15,8 +15,6 @@ use crate::feed::body_json;
 pub(super) const VERSION: u32 = 5;
 /// The first version in which the body of a value under a name has its `text`.
 pub(super) const WITH_TEXTS: u32 = 4;
-/// The first version in which the write of a transaction can be a deletion.
-pub(super) const WITH_DELETIONS: u32 = 5;
 /// The oldest version that can be migrated.
 pub(super) const FIRST_VERSION: u32 = 1;
 

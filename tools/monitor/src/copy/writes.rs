@@ -15,8 +15,10 @@ use cairn_proto::v1::EntryKind;
 use rusqlite::{Connection, params};
 
 use super::error::Result;
-use super::migrate::WITH_DELETIONS;
 use crate::feed::{body_json, deletion_json};
+
+/// The first version of the tables in which a write can be a deletion.
+const WITH_DELETIONS: u32 = 5;
 
 /// The columns that follow from a write and its value.
 #[derive(Debug, PartialEq)]

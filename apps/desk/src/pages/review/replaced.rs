@@ -51,9 +51,7 @@ pub async fn add(
     }
     if !is_read && let Err(error) = read(desk, session, entry, &Passphrases::default()).await {
         return match error {
-            DeskError::Failed(failure) if register_review::is_false_response(&failure) => {
-                Err(failure.into())
-            }
+            DeskError::Failed(failure) if failure.is_false_response() => Err(failure.into()),
             _ => Ok(notice(
                 "unknown",
                 &html! { p { (msg.replaced_were_not_read()) } },

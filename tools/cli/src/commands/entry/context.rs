@@ -151,7 +151,7 @@ impl Context {
         key: &dyn Signer,
     ) -> Result<(), Failure> {
         match register_review::read_withheld(session, entry, &mut self.writes, key).await {
-            Err(failure) if !register_review::is_false_response(&failure) => {
+            Err(failure) if !failure.is_false_response() => {
                 output::note(format_args!(
                     "note: the restricted values that the draft replaces are not shown: {failure}"
                 ));

@@ -13,8 +13,6 @@ mod watch;
 pub mod whose;
 mod writing;
 
-pub use read::deleted;
-
 use clap::Subcommand;
 
 use crate::exit::Failure;

@@ -2,7 +2,6 @@
 
 use std::path::{Path, PathBuf};
 
-use cairn_client::cause_key::VALUE_DELETED;
 use cairn_client::json::duration::{Moment, parse_moment};
 use cairn_client::kv::{self, Proven, ProvenPast, Question, ReadOptions, VerifiedName, Version};
 use cairn_client::result_kind::expect_replaceable;
@@ -22,7 +21,7 @@ use crate::commands::proof;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, ledger_time, line};
-use crate::versions::{absence, approver, author, deletion, revocation, row, value};
+use crate::versions::{absence, approver, author, deleted, deletion, revocation, row, value};
 use crate::{past, result_file};
 
 /// A name of an author.
@@ -260,11 +259,6 @@ impl Name {
         let author = self.whose.author(global, &session, options.own_key).await?;
         Ok((session, author))
     }
-}
-
-/// The failure for a name whose latest version is a deletion. Its exit code is that of an absent name.
-pub fn deleted(name: &VerifiedName, latest: &Version) -> Failure {
-    Failure::not_found(deletion(name, latest)).with_key(VALUE_DELETED)
 }
 
 fn table(version: &Version) -> Vec<(String, String)> {

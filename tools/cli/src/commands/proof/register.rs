@@ -12,7 +12,6 @@ use cairn_proto::v1;
 
 use super::expected::{Expected, Subject};
 use super::explain::Explanation;
-use crate::commands::kv::deleted;
 use crate::exit::Failure;
 use crate::output::{line, timestamp};
 use crate::versions;
@@ -56,7 +55,7 @@ pub fn latest(
         // A script that checks the name or the author goes on to rely on the value.
         failure: deletion
             .filter(|_| expected.is_specified())
-            .map(|deletion| deleted(&name, deletion)),
+            .map(|deletion| versions::deleted(&name, deletion)),
         ..Explanation::new(chain, &name.checkpoint, proven, &not_shown, facts)
     })
 }
