@@ -8,8 +8,8 @@ const connect = () => cairn.connect(undefined, undefined, { maxAgeMs: 20_000 });
 async function online(question, about) {
   const ledger = await connect();
   if (question === "get") {
-    const [author, name, options] = about;
-    return (await ledger.get(author, name, { ...options, allowRevoked: true })).facts;
+    const [author, name, options = { allowRevoked: true }] = about;
+    return (await ledger.get(author, name, options)).facts;
   }
   return (await ledger[question === "entry" ? "receipt" : question](...about)).facts;
 }

@@ -92,7 +92,7 @@ def prove(ledger: cairn.Ledger, row: Situation) -> cairn.Proof:
 
 def javascript_question(row: Situation) -> list[object]:
     if row.question == "past":
-        return ["online", "get", [*row.about[:2], {"version": row.about[2]}]]
+        return ["online", "get", [*row.about[:2], {"version": row.about[2], "allowRevoked": True}]]
     return ["online", row.question, row.about]
 
 
@@ -391,7 +391,7 @@ class RegisterAnswers(Comparisons, RegisterSituations):
             answers = [
                 self.ledger.get(author, name, at=at_ms, allow_revoked=True).facts,
                 cairn.verify(self.files[row.name], self.chain_id, now_ms=at_ms).facts,
-                *self.ask_javascript([["online", "get", [author, name, {"at": at_ms}]]]),
+                *self.ask_javascript([["online", "get", [author, name, {"at": at_ms, "allowRevoked": True}]]]),
                 self.ask_http(f"kv/{author}/past?name={name}&at_ms={at_ms}"),
             ]
             self.assertEqual([(answer.get("state"), answer.get("text")) for answer in answers], [(state, None)] * 4)

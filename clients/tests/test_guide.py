@@ -111,7 +111,8 @@ class Guide(LedgerTest):
         self.assertIn(printed("rust", "use cairn_client::", REGISTERS), documentation)
 
     def test_a_register(self) -> None:
-        steps = [printed("sh", beginning, REGISTERS) for beginning in ("printf", "cairn kv get licence/17", "cairn kv list")]
+        beginnings = ("printf", "cairn kv get licence/17", "cairn kv get --version", "cairn kv list")
+        steps = [printed("sh", beginning, REGISTERS) for beginning in beginnings]
         self.assertRegex(self.run_program("sh", "-ec", "\n".join(steps)), 'latest value .*"suspended"')
         office = cairn.Key.read(self.folder / "office.key").public_key
         self.assertEqual(self.connect().get(office, "licence/18").version, 2)
