@@ -48,6 +48,7 @@ def long_runs(seed: int) -> dict[str, Stage]:
         "extended": lambda run: rust.stage(run, "extended"),
         "extended-packages": command(f"clients/test {' '.join(stages.EXTENDED_PACKAGES)}", *stages.WASM, CURL, JAVA),
         "extended-pages": command("web/test desk desk-entries holder page", *stages.PAGES),
+        "runner": command("python3 -B -m unittest discover --start-directory tools/scripts/runner"),
         "rustdoc": command("env RUSTDOCFLAGS=-Dwarnings cargo doc --workspace --no-deps --locked --quiet"),
         "long-tests": lambda run: rust.stage(run, "long-tests"),
         "kills": command(f"{chaos} --kills {size(50, 200)} --failovers {size(10, 30)}"),

@@ -26,7 +26,6 @@ CLIPPY = "cargo clippy --workspace --all-targets --locked --quiet -- -D warnings
 
 def lints(run: Run) -> None:
     run.test("tools/scripts/lint", LINTERS, NODE)
-    run.test("python3 -B -m unittest discover --start-directory tools/scripts/runner")
 
 
 def build(run: Run) -> None:

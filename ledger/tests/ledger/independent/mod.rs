@@ -501,9 +501,10 @@ fn the_published_certificates_are_verified_from_the_document_alone() {
     }
 }
 
-mod slow {
+mod extended {
     use super::*;
 
+    /// Guarded by `no_bit_of_a_proof_file_can_change_and_none_can_be_missing`.
     #[test]
     fn both_verifiers_reject_every_flipped_bit_of_a_receipt() {
         let json = vectors();
@@ -525,6 +526,7 @@ mod slow {
     }
 
     /// A flipped bit in the key asks about another key, which may be absent for the same reason.
+    /// Guarded by `no_bit_of_a_proof_file_can_change_and_none_can_be_missing`.
     #[test]
     fn both_verifiers_agree_on_every_flipped_bit_of_a_map_receipt() {
         let json = vectors();
